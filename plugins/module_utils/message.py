@@ -126,3 +126,10 @@ def reason_of(error: str) -> str:
     """Return the text of a SwarmError without what was attempted, and any other text as it is."""
     parts = error.parts if isinstance(error, Message) else ()
     return next((part for part in parts if kind_of(part) is Kind.REASON), error)
+
+
+def without_remedy(error: str) -> str:
+    """Return the text of a SwarmError, or its reason, up to the end of the cause. Other text only loses its full stop."""
+    reason = reason_of(error)
+    cause = reason.parts[0] if isinstance(reason, Message) and reason.kind is Kind.REASON else reason.rstrip(".")
+    return error[: len(error) - len(reason) + len(cause)]

@@ -356,3 +356,15 @@ no_remedy(
     "store the unlock key before a manager restarts",
 )
 no_remedy("a warning of a report, or a part of one", REPORT, "stays stopped by an unfinished", "again WITHOUT")
+
+
+tested_by(
+    "tests/unit/plugins/plugin_utils/swarm/recovery/test_fencing_of_startable_engines.py::test_an_active_unit_is_named_in_the_command_that_stops_it",
+    "plugin_utils/swarm/recovery/fencing.py",
+    "systemctl stop",
+)
+tested_by(
+    "tests/unit/plugins/plugin_utils/swarm/nodes/test_engine_changes.py::test_a_definition_of_the_node_is_named_only_if_it_is_needed_and_known_to_be_missing",
+    "plugin_utils/swarm/nodes/engine_changes.py",
+    "docker network create --config-only",
+)

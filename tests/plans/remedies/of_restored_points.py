@@ -127,6 +127,7 @@ tested_by(
     "tests/scenarios/test_newer_than_point.py::test_the_printed_command_brings_the_later_objects_back",
     "plugin_utils/operations/restore/source.py",
     "newer than the recovery point",
+    "quorate.swarm.replay",
 )
 
 

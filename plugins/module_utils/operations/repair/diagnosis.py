@@ -17,6 +17,7 @@ from ...engine.client import PATIENT
 from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unreachable, Unsettled, WrongKey
 from ...file_names import DOCKER_STATE, ENGINE_DATABASES, NETWORK_DATABASE, NO_WAL, TASK_DATABASE, WAL
 from ...host.journal import may_be_caused_by_swarm_state
+from ...message import reason_of
 from ...module import Host
 from ...raft import store as raft_store
 from ...raft import wal
@@ -357,7 +358,7 @@ class Diagnosis:
             node_id=node_id,
             damage=self.damage,
             start_hazard=self.start_hazard,
-            refusal=f"{self.refusal.cause}. {self.refusal.remedy}".rstrip(". ") if self.refusal else "",
+            refusal=reason_of(str(self.refusal)).rstrip(". ") if self.refusal else "",
             obstacle=self._obstacle(),
             clock=time.time(),
             unfinished=bool(suspended_quarantines(self._host.state.path)),

@@ -32,6 +32,17 @@ def quorum_line(info: HostInfo) -> str:
     return say.join(". ", [quorum_summary(info.quorum), *reasons])
 
 
+def problem_of[T](swarm: Swarm, outcomes: t.Mapping[str, Outcome[T]]) -> str:
+    """Say why an operation has failed for a swarm, with the remedy if the swarm has no quorum."""
+    outcome = outcomes.get(swarm.host or "")
+    problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
+    if not swarm.host and any(info.state == "quorum_lost" for info in swarm.infos.values()):
+        problem += ". " + _RECOVER
+    elif not swarm.host and any(info.state == "locked" for info in swarm.infos.values()):
+        problem += ". First unlock the managers: " + say.playbook("unlock")
+    return problem
+
+
 def report_swarms[T](
     infos: HostInfos, swarms: t.Sequence[Swarm], outcomes: t.Mapping[str, Outcome[T]], describe: t.Callable[[T], str]
 ) -> Plan:
@@ -51,12 +62,7 @@ def report_swarms[T](
         if not swarm.problem and outcome and outcome.value is not None:
             report.lines.append(say.prefixed(t"{subject}: ", describe(outcome.value)))
             continue
-        problem = swarm.problem or (outcome.cause if outcome else "") or "the host did not answer"
-        if not swarm.host and any(info.state == "quorum_lost" for info in swarm.infos.values()):
-            problem += ". " + _RECOVER
-        elif not swarm.host and any(info.state == "locked" for info in swarm.infos.values()):
-            problem += ". First unlock the managers: " + say.playbook("unlock")
-        failure = say.prefixed(t"{subject}: ", say.failed(problem))
+        failure = say.prefixed(t"{subject}: ", say.failed(problem_of(swarm, outcomes)))
         report.lines.append(failure)
         report.failures.append(failure)
     report.failures += [

@@ -20,7 +20,7 @@ from ...framework.planning.options.backup import BackupOptions
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
-from ...framework.planning.report_lines import report_swarms
+from ...framework.planning.report_lines import problem_of, report_swarms
 from ...framework.planning.swarms import Swarm, strays, swarms_of
 from ...stores.archives.copies import CopyDestination, copy_plan
 from ...stores.archives.copy_outcomes import copy_results, other_series_of_copies, password_warnings, retention_notes
@@ -82,7 +82,7 @@ def plan(play: Play) -> BackupPlan:
 
 
 def _choices(play: Play) -> list[ManagerChoice]:
-    """Choose for each swarm. Invalid settings are a problem of their swarm, or raise Refused if it is the only one."""
+    """Choose the manager of each swarm. Invalid settings are a problem of their swarm, or raise Refused if it is the only one."""
     swarms = swarms_of(_managers(play))
     choices = []
     for swarm in swarms:
@@ -104,7 +104,7 @@ def _of_archive(play: Play, swarm: Swarm) -> Play:
 
 
 def _managers(play: Play) -> HostInfos:
-    """The possible managers of the play, without those whose backup_cluster_id names another swarm."""
+    """Return the possible managers of the play, without those whose backup_cluster_id names another swarm."""
     infos = possible_managers(play.infos)
     if not play.options_for(BackupOptions).cluster_id:
         return infos
@@ -129,11 +129,11 @@ def _managers(play: Play) -> HostInfos:
 
 
 def _announcement(choice: ManagerChoice) -> str:
-    line = f"swarm {choice.swarm.cluster_id}: will make a {choice.method} backup of {choice.swarm.host}"
+    line = say.swarm_label(choice.swarm.cluster_id) + f"will make a {choice.method} backup of {choice.swarm.host}"
     if choice.peer:
         line += ", after it has handed over the leadership"
     if choice.reason:
-        line += f", because {choice.reason}"
+        line += say.text(t", because {choice.reason}")
     return line
 
 
@@ -175,23 +175,23 @@ def report(play: Play) -> BackupReport:
     checked = _checked_applications(play, choices)
     for number, (choice, line) in enumerate(zip(choices, summary.lines, strict=False)):
         swarm = choice.swarm
+        subject = say.capitalized(say.swarm(swarm.cluster_id))
         backup = backups.get(swarm.host or "")
         if swarm.problem or backup is None:
-            problem = line.partition(": FAILED: ")[2]
+            problem = problem_of(swarm, outcomes)
             result.swarms.append(SwarmBackup(swarm.cluster_id, swarm.host, good=False, problem=problem))
             result.retry += swarm.infos
-            result.verdict.append(f"Swarm {swarm.cluster_id} {'would NOT be' if play.check else 'was NOT'} backed up.")
+            result.verdict.append(subject + f" {'would NOT be' if play.check else 'was NOT'} backed up.")
             continue
         own_copies = copies[backup.archive]
         entry = swarm_backup(swarm, backup, own_copies)
         result.swarms.append(entry)
         result.add_metrics(play.for_hosts(swarm.infos).shared, _metrics(backup, own_copies))
         if entry.problem:
-            result.failures.append(
-                say.prefixed(f"swarm {swarm.cluster_id} on {swarm.host}: ", say.failed(entry.problem))
-            )
+            label = say.swarm_label(swarm.cluster_id, " on ") + f"{swarm.host}: "
+            result.failures.append(say.prefixed(label, say.failed(entry.problem)))
         if play.check:
-            result.verdict.append(f"Swarm {swarm.cluster_id} would be backed up on {swarm.host} ({choice.method}).")
+            result.verdict.append(subject + f" would be backed up on {swarm.host} ({choice.method}).")
         else:
             result.lines[number] = detail(line)
             services = checked.summaries.get(swarm.cluster_id, "")
@@ -205,8 +205,8 @@ def report(play: Play) -> BackupReport:
     result.good = not result.failures
     result.stats = BackupStats(result.good, result.swarms, result.retry)
     if result.retry and set(result.retry) != set(infos) and not play.is_step:
-        limit = ",".join(result.retry)
-        result.failures.append(f"To repeat only what has failed, run the same command with --limit '{limit}'")
+        limit = say.literal(f"--limit '{','.join(result.retry)}'")
+        result.failures.append(say.text(t"To repeat only what has failed, run the same command with {limit}"))
     return result
 
 
@@ -246,7 +246,7 @@ def _add_failures(
 def _other_series(
     plays: t.Mapping[str, Play], backups: t.Mapping[str, BackupResult]
 ) -> t.Iterator[tuple[str, dict[str, int]]]:
-    """For each location, the number of archives that were kept because they belong to other retention series."""
+    """Yield for each location the number of archives that were kept because they belong to other retention series."""
     for host, backup in backups.items():
         if backup.other_series:
             yield f"{posixpath.dirname(backup.archive)} on {host}", backup.other_series
@@ -266,7 +266,7 @@ def _unusable_named_hosts(named: t.Sequence[str], infos: HostInfos, swarms: t.Se
     for host in named:
         if not any(host in swarm.infos for swarm in swarms):
             why = infos[host].why if host in infos else "it is not a manager of this play"
-            yield f"host {host}: FAILED: it was named, but {why}"
+            yield say.text(t"host {host}: FAILED: it was named, but {why}")
 
 
 def swarm_backup(swarm: Swarm, backup: BackupResult, copies: t.Sequence[CopyResult]) -> SwarmBackup:

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The lines with which a backup of the swarm state ends."""
+"""Write the last lines of a backup of the swarm state."""
 
 from __future__ import annotations
 
 import posixpath
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import local_data
 from ....module_utils.listing import counted
 from ....module_utils.results.backup import BackupResult
@@ -30,16 +31,15 @@ def backup_verdict(
         services: A sentence from the check of the applications; empty after a hot backup.
     """
     host = str(choice.swarm.host)
-    headline = (
-        f"Swarm {choice.swarm.cluster_id} was backed up on {host} ({choice.method}, {(backup.size or 0) / 1e6:.2f} MB)"
-    )
+    headline = say.capitalized(say.swarm(choice.swarm.cluster_id))
+    headline += f" was backed up on {host} ({choice.method}, {(backup.size or 0) / 1e6:.2f} MB)"
     if failed := [copy.target for copy in copies if copy.problem]:
         headline += f", but the archive was NOT copied to {' and '.join(failed)}"
     directory, name = posixpath.split(backup.archive)
     removed = removed_copies(play, host)
     details = [
         _effects(choice, backup, services),
-        f"Archive: {name}",
+        "Archive: " + say.literal(name),
         f"Stored in {directory} on {host}{_removals(backup.removed)}",
         *(f"Copied to {copy.target}{_removals(removed.get(copy.target))}" for copy in copies if not copy.problem),
         *(
@@ -51,17 +51,17 @@ def backup_verdict(
         *archive_copy_lines(play, copy_plan(play)),
     ]
     if play.is_step:  # only this line is printed, and the archive is the way back
-        headline += f". Archive: {name}"
-    return [f"{headline}.", *(f"  {line}" for line in details)]
+        headline += ". Archive: " + say.literal(name)
+    return [say.text(t"{headline}."), *(say.text(t"  {line}") for line in details)]
 
 
 def _effects(choice: ManagerChoice, backup: BackupResult, services: str) -> str:
     """Say what the backup has stopped."""
     if choice.method == "hot":
-        return f"Docker was not stopped, because {choice.reason}." if choice.reason else "Docker was not stopped."
+        return "Docker was not stopped" + (say.text(t", because {choice.reason}.") if choice.reason else ".")
     outages = "".join(f", and {outage.name} for {outage.seconds} s" for outage in backup.interrupted or ())
     ports = f" That closed {', '.join(choice.ports)} on this host." if choice.ports else ""
-    return f"Docker was stopped there for {backup.downtime or 0:.1f} s{outages}.{ports} {services}".rstrip()
+    return say.text(t"Docker was stopped there for {backup.downtime or 0:.1f} s{outages}.{ports} {services}").rstrip()
 
 
 def _unstored_volumes(play: Play, choice: ManagerChoice) -> t.Iterator[str]:

@@ -84,7 +84,7 @@ def plan(play: Play) -> BootstrapPlan:
     if not existing:
         problems += _limit_problems(play)
     if problems:
-        raise Refused("bootstrap the swarm", "; ".join(problems), "Nothing was changed")
+        raise Refused("bootstrap the swarm", say.join("; ", problems), "Nothing was changed")
 
     first = existing or next(iter(selection.managers))
     lines = []
@@ -182,11 +182,11 @@ def _layout_lines(view: HostInfo, zone_label: str) -> list[str]:
     if zone_label and any(node.labels.get(zone_label) for node in view.nodes):
         reasons += quorum.zone_reasons(view.nodes, zone_label)
     state = quorum_line(view) if view.quorum.reasons else detail(quorum_line(view))
-    return [state, *(f"{reason.message}. {reason.remedy}" for reason in reasons)]
+    return [state, *(say.text(t"{reason.message}. {reason.remedy}") for reason in reasons)]
 
 
 def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
-    """Why the hosts cannot be one swarm as they are."""
+    """Yield each reason why the hosts cannot form one swarm."""
     infos = play.infos
     yield from filter(None, [swarms.split_reason(infos)])
     members = [host for host in hosts if infos[host].state != "inactive" and not infos[host].is_silent]
@@ -201,7 +201,7 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
         info = infos[host]
         address = host_of(play.address_of(host))
         if info.state not in ("manager", "worker", "inactive"):
-            yield f"{host}: {info.why}"
+            yield f"{host}: " + info.why
         elif info.state == "inactive" and info.state_directory.exists:
             yield f"{host}: its engine is in no swarm, but its disk contains swarm state; restore it, or move it away"
         elif address and address not in info.own_addresses and address not in addresses_of(info, address):
@@ -209,7 +209,9 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
     if play.options_for(BootstrapOptions).autolock and not play.has_escrow:
         yield "bootstrap_autolock is set, but no escrow is configured for the unlock key; set swarm_escrow_file or swarm_escrow_program in the inventory"
     if play.options_for(BootstrapOptions).autolock and (refusal := play.escrow_refusal):
-        yield f"bootstrap_autolock is set, but swarm_escrow_file would not keep the key: {refusal.cause}. {refusal.remedy}"
+        yield say.text(
+            t"bootstrap_autolock is set, but swarm_escrow_file would not keep the key: {refusal.cause}. {refusal.remedy}"
+        )
 
 
 def _limit_problems(play: Play) -> t.Iterator[str]:
@@ -219,10 +221,10 @@ def _limit_problems(play: Play) -> t.Iterator[str]:
     """
     missing = [host for host in play.groups.get(play.shared.swarm_managers_group, ()) if host not in play.hosts]
     if missing:
-        yield (
-            f"no host of this run is in a swarm, but the run leaves out {', '.join(missing)}, which may be "
-            "in one. Run without --limit. To create a separate swarm, put its managers into another group, and add "
-            "-e swarm_managers_group=GROUP"
+        yield say.text(
+            t"no host of this run is in a swarm, but the run leaves out {', '.join(missing)}, "
+            t"which may be in one. Run without --limit. To create a separate swarm, "
+            t"put its managers into another group, and add {say.options({'swarm_managers_group': 'GROUP'})}"
         )
 
 
@@ -255,7 +257,7 @@ def _desired_node(host: str, variables: HostVariables, zone_label: str, *, is_ma
 
 
 def _node_updates(view: HostInfo, infos: HostInfos, wanted: t.Mapping[str, DesiredNode]) -> list[NodeUpdate]:
-    """The settings of listed nodes that differ from the inventory."""
+    """Return the settings of listed nodes that differ from the inventory."""
     nodes = {node.id: node for node in view.nodes}
     updates = []
     for host, desired in wanted.items():
@@ -283,7 +285,7 @@ def _describe_update(update: NodeUpdate) -> str:
 
 
 def _impact_lines(infos: HostInfos, workloads: Workloads, wanted: t.Mapping[str, DesiredNode]) -> list[str]:
-    """What drains, promotions and new labels will do to tasks. Raises Refused if one would leave its data behind."""
+    """Describe what drains, promotions and new labels will do to tasks. Raises Refused if one would leave its data behind."""
     if not workloads.services:
         return []
     before = {place.node.id: place for place in workloads.places}
@@ -310,7 +312,7 @@ def _impact_lines(infos: HostInfos, workloads: Workloads, wanted: t.Mapping[str,
 
 
 def _new_place(host: str, info: HostInfo, *, like: SchedulerNode) -> SchedulerNode:
-    """The node that a host will be once it has joined, assuming the platform and the plugins of an existing one."""
+    """Return the node that a host will be once it has joined, assuming the platform and the plugins of an existing one."""
     place = SchedulerNode.from_api(
         {"ID": host, "Description": {"Hostname": info.hostname}, "Status": {"State": "ready"}}
     )
@@ -319,7 +321,7 @@ def _new_place(host: str, info: HostInfo, *, like: SchedulerNode) -> SchedulerNo
 
 
 def _changed_place(place: SchedulerNode, desired: DesiredNode) -> SchedulerNode:
-    """A node as the scheduler will see it when it is what the inventory wants."""
+    """Return a node as the scheduler will see it once it matches the inventory."""
     node = desired.applied_to(place.node)
     facts = {name: value for name, value in place.facts.items() if not name.startswith("node.labels.")}
     labels = {f"node.labels.{name}": value for name, value in node.labels.items()}

@@ -45,10 +45,8 @@ def ask(play: Play) -> Preview:
     lines += omissions
     if not intent:
         verdict = "Nothing was created." if omissions else "All requested objects exist, so nothing was changed."
-        lines += [
-            detail(verdict),
-            "To revert a changed service, add -e bring_back=service/NAME -e swarm_archive=ARCHIVE",
-        ]
+        revert = say.options({"bring_back": "service/NAME", "swarm_archive": "ARCHIVE"})
+        lines += [detail(verdict), "To revert a changed service, add " + revert]
         return Preview(lines=lines, failures=recreation.left_stopped_failures(found), verdict=[verdict])
     return Preview(lines=lines, intent=intent, missing=True)
 
@@ -74,7 +72,7 @@ def _intent(found: BringBackResult) -> str:
         )
     if reverted:
         sentences.append(f"Will revert to the version in the archive: {', '.join(reverted)}.")
-    return " ".join([*sentences, *recreation.unfinished_work(found)])
+    return say.join(" ", [*sentences, *recreation.unfinished_work(found)])
 
 
 @PLANNER.phase(required=["__swarm_plan", "__swarm_made"], optional=["__swarm_archive_taken"])
@@ -86,12 +84,8 @@ def report(play: Play) -> Plan:
     if outcome.cause:
         # By name: once a part of a stack is back, the rest looks as if it had been dropped from the stack.
         remaining = ",".join(recreation.selector_of(entry) for entry in result.objects if entry.created is False)
-        remedy = (
-            say.text(t"To create the rest, add {say.options({'bring_back': remaining})}")
-            if remaining
-            else recreation.RUN_AGAIN
-        )
-        summary.failures.append(say.text(t"{outcome.cause}. {remedy}"))
+        create = "To create the rest, add " + say.options({"bring_back": remaining})
+        summary.failures.append(say.text(t"{outcome.cause}. {create if remaining else recreation.RUN_AGAIN}"))
     return summary
 
 

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.results.send_back import SendBackResult
 from ....module_utils.workloads.data_location import Status
 from ....module_utils.workloads.overrides.placing_label import recorded_slots
@@ -69,28 +69,28 @@ def _add_service(plan: SendBackPlan, service: DataService) -> None:
     occupied.update(dict.fromkeys(abandoned_slots, ABANDONED))
     wanted = recorded or {task.slot: task.home or task.node for task in service.tasks if task.home or task.node}
     if cause := _obstacle(service, occupied, wanted):
-        plan.refused.append(f"Could not send {service.name} back. {cause}")
+        plan.refused.append(say.text(t"Could not send {service.name} back. {cause}"))
         return
     constraints = service.repinned()
     tasks = [TaskTarget(slot, node_id) for slot, node_id in sorted(wanted.items())]
     plan.services.append(SendBackRequest(service.tasks[0].service_id, tasks, constraints))
     if recorded:
-        plan.lines.append(f"Will finish the interrupted placement of {service.name} ({service.where()})")
+        plan.lines.append(say.text(t"Will finish the interrupted placement of {service.name} ({service.where()})"))
     for task in left:
         node = node_name(seen, task.node)
+        home = node_name(seen, task.home)
         data = ", ".join(map(str, task.data))
-        plan.lines.append(f"Will stop {task.name} on {node}, and start it on {node_name(seen, task.home)} ({data})")
-        plan.left_behind.append(f"What {task.name} wrote on {node} is still there, in its copy of {data}")
+        plan.lines.append(say.text(t"Will stop {task.name} on {node}, and start it on {home} ({data})"))
+        plan.left_behind.append(say.text(t"What {task.name} wrote on {node} is still there, in its copy of {data}"))
     for task in abandoned:
-        plan.lines.append(f"Will start {task.name} on {node_name(seen, wanted[task.slot])}, which has its data")
+        home = node_name(seen, wanted[task.slot])
+        plan.lines.append(say.text(t"Will start {task.name} on {home}, which has its data"))
     if not can_move_alone(occupied, wanted) and len(left) + len(abandoned) < len(occupied):
         plan.lines.append(f"The other tasks of {service.name} will restart too, because Swarm cannot move single slots")
     if constraints is not None:
-        wrong = " and ".join(map(shlex.quote, service.unmet(service.homes[0])))
-        plan.lines.append(
-            f"Will replace the constraint {wrong} of {service.name} with node.id=={service.homes[0]}. "
-            "Change it in the stack file too"
-        )
+        wrong = say.join(" and ", (say.words([constraint]) for constraint in service.unmet(service.homes[0])))
+        change = t"Will replace the constraint {wrong} of {service.name} with node.id=={service.homes[0]}."
+        plan.lines.append(say.text(change + t" Change it in the stack file too"))
 
 
 def _obstacle(service: DataService, occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -> str:
@@ -98,8 +98,8 @@ def _obstacle(service: DataService, occupied: t.Mapping[int, str], wanted: t.Map
         if (task.status is Status.LEFT or occupied.get(task.slot) == ABANDONED) and task.stays_behind:
             return f"The data of {task.name} is on several nodes: copy it to one of them"
     if cause := why_unmovable(service.spec, occupied, wanted):
-        return f"Its tasks cannot be moved, because {cause}"
-    return ". ".join(service.obstacles(may_repin=True))
+        return say.text(t"Its tasks cannot be moved, because {cause}")
+    return say.join(". ", service.obstacles(may_repin=True))
 
 
 def send_back_report(play: Play) -> Plan:
@@ -110,7 +110,7 @@ def send_back_report(play: Play) -> Plan:
         return Plan()
     report = Plan(failures=list(plan.refused))
     if sent.cause:
-        report.failures.append(f"{sent.cause}.")
+        report.failures.append(sent.cause + ".")
     if sent.value and sent.value.services and not play.check:
         report.lines.append(f"Sent back to the nodes with their data: {', '.join(sent.value.services)}")
     if not play.check:

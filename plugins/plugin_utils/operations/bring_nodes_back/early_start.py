@@ -50,7 +50,7 @@ def plan_early_start(
 
 
 def _nodes_with_stopped_data(view: HostInfo) -> set[str]:
-    """The IDs of the nodes for which a parked service waits that may start early."""
+    """Return the IDs of the nodes for which a parked service waits that may start early."""
     workloads = view.facts.workloads
     if workloads is None:
         return set()

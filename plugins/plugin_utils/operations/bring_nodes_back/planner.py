@@ -144,17 +144,17 @@ def _add_removals(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
             plan.lines.append(
                 say.text(
                     t"Will keep the entry of {node.name}, so that a later join gets its labels, availability and services. "
-                    t"If no host will replace it, run: ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': node.id})}"
+                    t"If no host will replace it, run: {say.playbook('remove_node', {'remove_node_node': node.id})}"
                 )
             )
             continue
         impact = joining.impact_on_unparked(workloads, [node.id], Event.DRAIN)
-        if refusal := impact.refusal(f"remove the entry of {node.name}", prefix=SITE_PREFIX):
+        if refusal := impact.refusal(say.text(t"remove the entry of {node.name}"), prefix=SITE_PREFIX):
             plan.lines.append(say.warning(str(refusal)))
         else:
             plan.lines += [*impact.with_idle_nodes([node.id]).lines(), *reruns_after_removal(workloads, [node.id])]
             gone.append(node)
-    plan.lines += [f"Will remove the entry of {node.name}, which is no longer a manager" for node in gone]
+    plan.lines += [say.text(t"Will remove the entry of {node.name}, which is no longer a manager") for node in gone]
     plan.gone = node_changes.node_refs(gone)
 
 
@@ -203,14 +203,15 @@ def _plan_wait(play: Play) -> WaitPlan:
     nodes = [*returning, *(node for node in away.values() if node.is_reachable)]
     plan.seconds = _reconnect_timeout(play, has_workers=bool(returning))
     if nodes:
-        plan.lines.append(f"Will wait up to {plan.seconds} s for {', '.join(node.name for node in nodes)} to reconnect")
+        names = say.join(", ", (node.name for node in nodes))
+        plan.lines.append(say.text(t"Will wait up to {plan.seconds} s for {names} to reconnect"))
     plan.awaited = [node.id for node in nodes]
     plan.goal = _reconnecting(play.everybody(), plan.awaited)
     return plan
 
 
 def _addresses_after_joins(play: Play, view: HostInfo) -> set[str]:
-    """The IP addresses at which managers run once those of this run have joined."""
+    """Return the IP addresses at which managers run once those of this run have joined."""
     joined = play.outcomes("joined", MemberResult)
     new = (joined[host].value for host in play.latest("swarm_managers_group") if host in joined)
     return {*manager_addresses(view), *(result.address for result in new if result and result.address)}
@@ -284,19 +285,19 @@ def _add_step_down(plan: WorkersPlan, play: Play, nodes: t.Sequence[Node]) -> No
 
     A node that registers just as the quorum returns stays down until then (docs/development/swarm_behaviour.md, Loss of the quorum).
     """
-    stuck = [node.name for node in nodes if node.state == "down" and node.is_reachable]
+    stuck = say.join(", ", (node.name for node in nodes if node.state == "down" and node.is_reachable))
     leader = next((node.id for node in nodes if node.manager and node.manager.leader), "")
     infos = play.latest("swarm_managers_group")
     followers = [host for host, info in infos.items() if info.state == "manager" and info.node_id != leader]
     if stuck and followers:
-        plan.lines.append(f"Will make the leader step down: it reaches {', '.join(stuck)}, but reports the state Down")
+        plan.lines.append(say.text(t"Will make the leader step down: it reaches {stuck}, but reports the state Down"))
         plan.leader = leader
         plan.steps_down_on = followers[0]
 
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_later", "__swarm_managers", "__swarm_peers", "__swarm_gossip"])
 def gossip(play: Play) -> GossipPlan:
-    """The phase of roles/swarm/tasks/gossip.yml."""
+    """Choose the workers that restart to rejoin the gossip (roles/swarm/tasks/gossip.yml)."""
     return plan_gossip_restarts(play)
 
 
@@ -335,7 +336,7 @@ def _previewed_joins(play: Play) -> list[str]:
 
 @PLANNER.phase(required=["__swarm_storage"])
 def storage(play: Play) -> parking.StoragePlan:
-    """The phase of roles/swarm/tasks/storage.yml."""
+    """Collect the volumes and containers of the hosts (roles/swarm/tasks/storage.yml)."""
     return parking.collect_storage(play)
 
 
@@ -354,7 +355,7 @@ def send_back(play: Play) -> SendBackPlan:
     optional=[*REJOIN_OPTIONAL, "__swarm_applications"],
 )
 def report(play: Play) -> Plan:
-    """The report of the role bring_nodes_back itself."""
+    """Report which nodes are back, and which tasks were sent back to their data."""
     plan = report_rejoins(play, Baseline.from_variable(play.options_for(BringNodesBackOptions).before))
     sent = send_back_report(play)
     result = Plan(lines=[*plan.lines, *sent.lines], failures=[*plan.failures, *sent.failures])
@@ -390,7 +391,7 @@ def _seen_from_play(play: Play, swarm: Swarm) -> Swarm:
 
 
 def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
-    """The swarm that hosts come back to. Raises Refused when that is not certain."""
+    """Return the swarm that hosts come back to. Raises Refused when that is not certain."""
     attempted = "bring nodes back"
     wanted = play.options_for(BringNodesBackOptions).host
     if play.delegates:
@@ -401,11 +402,11 @@ def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
     found = [swarm for swarm in swarms if swarm.host] or ([] if with_quorum else swarms)
     if not swarms and (usable := [swarm.host for swarm in swarms_of(play.everybody()) if swarm.host]):
         info = play.everybody().get(wanted)
-        cause = f"bring_nodes_back_host is {wanted}, but {info.why if info else 'it is not a host of this run'}"
+        cause = t"bring_nodes_back_host is {wanted}, but {info.why if info else 'it is not a host of this run'}"
         raise Refused(attempted, cause, _name_manager(usable))
     if not found:
-        cause = f"no manager has a quorum ({describe_states(play.latest('swarm_managers_group'))})"
-        raise Refused(attempted, cause, "Recover the quorum first: ansible-playbook quorate.swarm.recover_quorum")
+        cause = t"no manager has a quorum ({describe_states(play.latest('swarm_managers_group'))})"
+        raise Refused(attempted, cause, t"Recover the quorum first: {say.playbook('recover_quorum')}")
     if len(found) > 1:
         named = "; ".join(f"{swarm.cluster_id}: {', '.join(swarm.infos)}" for swarm in found)
         remedy = _name_manager(swarm.host or next(iter(swarm.infos)) for swarm in found)

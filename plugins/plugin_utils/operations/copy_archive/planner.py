@@ -44,11 +44,8 @@ def plan(play: Play) -> CopyPlan:
     for host in play.hosts:
         result.copies[host] = protected_copy_plan(play.adopt_settings([host], must_agree=False), host)
         if not result.copies[host]:
-            raise Refused(
-                _ATTEMPTED,
-                "no destination is configured",
-                f"Set swarm_copies for {host} in the inventory, or add -e swarm_copies=DIRECTORY for one on the controller",
-            )
+            remedy = t"Set swarm_copies for {host} in the inventory, or add {say.options({'swarm_copies': 'DIRECTORY'})} for one on the controller"
+            raise Refused(_ATTEMPTED, "no destination is configured", remedy)
     result.steps = _archives(play)
     for host, archive in result.steps.items():
         targets = " and ".join(copy.target for copy in result.copies[host])
@@ -67,7 +64,7 @@ def report(play: Play) -> CopyReport:
         result.verdict.append(
             f"The archive of {host} {verb} copied to {made} of {counted(len(copies), 'destination')}."
         )
-        result.verdict.append(f"  Archive: {posixpath.basename(archives[host])}")
+        result.verdict.append("  Archive: " + say.literal(posixpath.basename(archives[host])))
         result.verdict += [f"  {'FAILED' if copy.problem else 'ok':<6}  {copy.target}" for copy in copies]
     result.lines += map(say.failed, result.problems)
     return result
@@ -81,13 +78,12 @@ def _archives(play: Play) -> dict[str, str]:
             raise Refused(_ATTEMPTED, t"{host}: {outcome.cause}")
         if not outcome.value.archives:
             directory = play.for_host(host).shared.swarm_backup_directory
-            remedy = "If another manager has it, add -e copy_archive_host=HOST. To make one: ansible-playbook quorate.swarm.backup"
+            remedy = t"If another manager has it, add {say.options({'copy_archive_host': 'HOST'})}. To make one: {say.playbook('backup')}"
             raise Refused(_ATTEMPTED, f"no archive was found in {directory} on {host}", remedy)
         archive = outcome.value.archives[0]
         if not archive.good:
-            raise Refused(
-                _ATTEMPTED, archive.problem or "", "To copy another archive, add -e copy_archive_archive=PATH"
-            )
+            remedy = t"To copy another archive, add {say.options({'copy_archive_archive': 'PATH'})}"
+            raise Refused(_ATTEMPTED, archive.problem or "", remedy)
         paths[host] = archive.path
     return paths
 

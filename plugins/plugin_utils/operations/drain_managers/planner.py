@@ -91,12 +91,12 @@ def report(play: Play) -> Plan:
                 drained.append(planned.names[node.id])
             else:
                 unchanged.append(planned.names[node.id])
-    verdict = [f"{', '.join(drained) or 'No manager'} {'would be' if play.check else _were(drained)} drained."]
+    verdict = [(say.join(", ", drained) or "No manager") + f" {'would be' if play.check else _were(drained)} drained."]
     if unchanged:
-        verdict.append(f"{', '.join(unchanged)} {_were(unchanged)} already drained.")
+        verdict.append(say.text(t"{say.join(', ', unchanged)} {_were(unchanged)} already drained."))
     if left:
-        verdict.append(f"{', '.join(left)} could not be drained: see the error above.")
-    return Plan(lines=list(map(detail, planned.left_out)), verdict=[" ".join(verdict), *planned.left_out])
+        verdict.append(say.text(t"{say.join(', ', left)} could not be drained: see the error above."))
+    return Plan(lines=list(map(detail, planned.left_out)), verdict=[say.join(" ", verdict), *planned.left_out])
 
 
 def _were(names: t.Sized) -> str:
@@ -121,7 +121,8 @@ def before_move(play: Play) -> Plan:
     for swarm, targets in _selected(play) if moves.moves else ():
         own = play.for_hosts(swarm.infos)
         impact = _checked_impact(own, moves.without_moved(workloads_of(own, swarm.view, swarm.infos.values())), targets)
-        result.lines += [f"Then {', '.join(node.hostname for node in targets)} will be drained", *impact.lines()]
+        names = say.nodes(node.hostname for node in targets)
+        result.lines += [say.text(t"Then {names} will be drained"), *impact.lines()]
     return result
 
 
@@ -143,13 +144,13 @@ def _unused_data(seen: Observation, targets: list[Node]) -> t.Iterator[str]:
     for node in targets:
         if names := sorted({task.service for task in stopped if node.id in (task.home, *task.candidates)}):
             yield say.warning(
-                f"{node.hostname} has data of stopped services, which cannot start on it after the drain: {', '.join(names)}. "
-                "Before you start them, run again with -e drain_managers_move_data=true"
+                t"{say.node(node.hostname)} has data of stopped services, which cannot start on it after the drain: {', '.join(names)}. "
+                t"Before you start them, run again with {say.options({'drain_managers_move_data': 'true'})}"
             )
 
 
 def _selected(play: Play) -> list[tuple[swarms.Swarm, list[Node]]]:
-    """The managers to drain in each swarm that has any."""
+    """Return the managers to drain in each swarm that has any."""
     hosts = {info.node_id: host for host, info in play.infos.items()}
     result = []
     unmatched = {name for host in play.hosts for name in play.for_host(host).options_for(DrainManagersOptions).nodes}
@@ -172,10 +173,10 @@ def _left_out(play: Play) -> list[str]:
     reasons = []
     for swarm in found:
         if not swarm.host and any(_is_drained_by_default(play, host) for host in swarm.infos):
-            reasons.append(f"swarm {swarm.cluster_id} was not drained: {swarm.problem}")
+            reasons.append(say.text(t"{say.swarm(swarm.cluster_id)} was not drained: {swarm.problem}"))
     for host, problem in swarms.strays(play.infos, found).items():
         if problem and _is_drained_by_default(play, host):
-            reasons.append(f"{host} was not drained: {problem}")
+            reasons.append(say.text(t"{host} was not drained: {problem}"))
     return [say.text(t"{reason}. To see what it needs: {CHECK_HEALTH.command}") for reason in reasons]
 
 
@@ -195,7 +196,7 @@ def _select_managers(nodes: list[Node], requested: set[str], hosts: t.Mapping[st
     for node in selected:
         if not node.manager:
             raise Refused(
-                _ATTEMPTED, f"{node.name} is not a manager", "Nothing was changed. Correct drain_managers_nodes"
+                _ATTEMPTED, t"{node.name} is not a manager", "Nothing was changed. Correct drain_managers_nodes"
             )
     return selected
 
@@ -209,8 +210,8 @@ def _describe(node: Node, name: str, info: HostInfo) -> str:
     elif containers:
         rest = f"these standalone containers will stay: {', '.join(containers)}"
     else:
-        return detail(f"{node.name} {action}; it has no standalone containers")
-    return with_brief(f"{node.name} {action}; {rest}", f"{name} {action}; {rest}")
+        return detail(t"{node.name} {action}; it has no standalone containers")
+    return with_brief(t"{node.name} {action}; {rest}", t"{name} {action}; {rest}")
 
 
 def expected_applications(play: Play) -> Expected:

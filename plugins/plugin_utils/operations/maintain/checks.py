@@ -1,11 +1,10 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checks before a swarm is maintained. Each problem is a message, which is empty if the check passes."""
+"""Check a swarm before its maintenance. Each problem is a message, which is empty if the check passes."""
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
 from ....module_utils import say
@@ -27,15 +26,16 @@ from .upgrades import Upgrade
 #: Health findings that the run itself fixes, by its backup or by the upgrade.
 _FIXED_BY_THE_RUN = ("backup_missing", "backup_old", "encrypted_networks_split")
 _LOW_TOLERANCE = "fault_tolerance_too_low"
-_ACCEPT_OUTAGE = "To accept that, add -e maintain_allow_outage=true"
+_ALLOW_OUTAGE = say.options({"maintain_allow_outage": "true"})
+_ACCEPT_OUTAGE = "To accept that, add " + _ALLOW_OUTAGE
 
 
 def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) -> str:
-    """Why no node of a swarm may be taken out of service."""
+    """Return why no node of a swarm may be taken out of service."""
     if swarm.autolock and not has_escrow:
-        return (
-            "autolock is on, and there is no escrow with the key that its managers need after a restart. Set "
-            f"swarm_escrow_file or swarm_escrow_program in the inventory, and store the key: {STORE_KEY}"
+        return say.text(
+            t"autolock is on, and there is no escrow with the key that its managers need after a restart. Set "
+            t"swarm_escrow_file or swarm_escrow_program in the inventory, and store the key: {STORE_KEY}"
         )
     if swarm.host and any(MaintenanceRecord.of(node.labels) for node in swarm.nodes):
         return ""  # the node that an earlier run left in maintenance may be the cause of the findings
@@ -45,16 +45,16 @@ def health_problem(swarm: SwarmHealth, *, has_escrow: bool, allow_outage: bool) 
     for finding in errors:
         subject = finding.id if finding.object in ("", swarm.cluster_id) else f"{finding.id} ({finding.object})"
         if finding.id == _LOW_TOLERANCE and _is_outage_unavoidable(swarm.nodes):
-            sentences.append(f"{subject}: {_outage_of_managers(swarm.nodes)}")  # health's option would not allow it
+            sentences.append(f"{subject}: " + _outage_of_managers(swarm.nodes))  # health's option would not allow it
         else:
-            sentences.append(f"{subject}: {finding.what}. {finding.remedy}.")
+            sentences.append(say.text(t"{subject}: {finding.what}. {finding.remedy}."))
     if broken := [f"{finding.id}:{finding.object}" for finding in errors if finding.id == BELOW_REPLICAS]:
         sentences.append(f"If that is a known failure, add {','.join(broken)} to swarm_accepted_findings.")
-    return " ".join(sentences)
+    return say.join(" ", sentences)
 
 
 def quorum_problem(nodes: t.Sequence[Node], due: t.Iterable[Node], *, allow_outage: bool) -> str:
-    """Why swarm_maintenance would refuse one of the due managers, whichever findings the user has accepted."""
+    """Return why swarm_maintenance would refuse one of the due managers, whichever findings the user has accepted."""
     reasons = [reason for node in due for reason in stop_reasons(nodes, [node.id])]
     if not reasons:
         return ""
@@ -62,7 +62,7 @@ def quorum_problem(nodes: t.Sequence[Node], due: t.Iterable[Node], *, allow_outa
         return "" if allow_outage else _outage_of_managers(nodes)
     if any(MaintenanceRecord.of(node.labels) for node in nodes):
         return ""  # the missing manager may be that node, which returns first
-    return f"{reasons[0].message}. Bring the unreachable managers back first."
+    return say.text(t"{reasons[0].message}. Bring the unreachable managers back first.")
 
 
 def _is_outage_unavoidable(nodes: t.Iterable[Node]) -> bool:
@@ -73,25 +73,25 @@ def _is_outage_unavoidable(nodes: t.Iterable[Node]) -> bool:
 
 def _outage_of_managers(nodes: t.Iterable[Node]) -> str:
     managers = counted(len(managers_of(nodes)), "manager")
-    return f"with only {managers}, the swarm cannot be managed while a manager is maintained. {_ACCEPT_OUTAGE}."
+    return say.text(
+        t"with only {managers}, the swarm cannot be managed while a manager is maintained. {_ACCEPT_OUTAGE}."
+    )
 
 
 def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted: t.Container[str]) -> str:
-    """The known defects that the new engine versions would introduce."""
+    """Name the known defects that the new engine versions would introduce."""
     versions = {upgrade.engine for upgrade in upgrades if upgrade.engine}
     problems = []
     for version in sorted(versions):
         for defect in defects_of_upgrade(swarm.profile, version):
             if defect.severity != "info" and defect.id not in accepted:
-                problems.append(
-                    f"with engine {version}, {defect.consequence}. {defect.remedy}, or add {defect.id} to "
-                    f"swarm_accepted_findings ({defect.source})."
-                )
-    return " ".join(problems)
+                accept = f"add {defect.id} to swarm_accepted_findings ({defect.source})"
+                problems.append(say.text(t"with engine {version}, {defect.consequence}. {defect.remedy}, or {accept}."))
+    return say.join(" ", problems)
 
 
 def workload_problem(workloads: Workloads, nodes: t.Sequence[Node], *, allow_outage: bool) -> str:
-    """The effects on applications that the user has not allowed."""
+    """Name the effects on applications that the user has not allowed."""
     problems = []
     down = []
     paused = []
@@ -99,29 +99,30 @@ def workload_problem(workloads: Workloads, nodes: t.Sequence[Node], *, allow_out
         problems.append(str(restore))
     for node in nodes:
         impact = impact_of(workloads, [node.id], Event.MAINTAIN)
-        attempted = f"maintain {node.hostname}"
+        attempted = "maintain " + say.node(node.hostname)
         refusals = (impact.refusal(attempted, prefix=SITE_PREFIX), impact.loss_refusal(attempted, prefix=SITE_PREFIX))
         problems += [str(refusal) for refusal in refusals if refusal]
         if node.availability == "pause" and impact.stranded:
             names = ", ".join(effect.service for effect in impact.stranded)
-            paused.append(
-                f"{node.hostname} is paused, so {names} would not start there again. "
-                f"Make it active first, on a manager: docker node update --availability active {shlex.quote(node.id)}"
-            )
+            cause = say.node(node.hostname) + f" is paused, so {names} would not start there again"
+            activate = say.command(t"docker node update --availability active {node.id}")
+            paused.append(say.text(t"{cause}. Make it active first, on a manager: {activate}"))
         down += [
-            effect.where if effect.data else f"service {effect.service} can run only on {effect.node}"
+            effect.where if effect.data else f"service {effect.service} can run only on " + say.node(effect.node)
             for effect in impact.stranded
         ]
     if down and not allow_outage:
         problems.append(
-            f"{'; '.join(down)}. These tasks cannot move, and would be down while their node is maintained. They "
-            f"then restart on the same node. {_ACCEPT_OUTAGE}."
+            say.text(
+                t"{say.join('; ', down)}. These tasks cannot move, and would be down while their node is maintained. They "
+                t"then restart on the same node. {_ACCEPT_OUTAGE}."
+            )
         )
     return say.join(" ", [*problems, *paused[:1]])  # a command comes last
 
 
 def workload_advice(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outage: bool) -> t.Iterator[str]:
-    """How to avoid interruptions. A service with a volume must never run twice, so start-first is not advised for it."""
+    """Say how to avoid interruptions. A service with a volume must never run twice, so start-first is not advised for it."""
     effects = [effect for node in nodes for effect in impact_of(workloads, [node.id], Event.MAINTAIN).effects]
     with_volumes = {service["ID"] for service in workloads.services if writes_to_storage(service["Spec"])}
     with_volumes.update(effect.service_id for effect in effects if effect.data)
@@ -129,9 +130,11 @@ def workload_advice(workloads: Workloads, nodes: t.Iterable[Node], *, allow_outa
     moving = [effect for effect in effects if effect.fate is Fate.MOVES and effect.is_outage and not effect.is_job]
     stateless = sorted({effect.service for effect in moving if effect.service_id not in with_volumes})
     if stateless:
-        command = f"echo {shlex.join(stateless)} | xargs -n1 docker service update --update-order start-first"
-        yield f"To move {', '.join(stateless)} without an interruption, first run this on a manager: {command}"
+        command = say.command(
+            t"echo {say.words(stateless)} | xargs -n1 docker service update --update-order start-first"
+        )
+        yield f"To move {', '.join(stateless)} without an interruption, first run this on a manager: " + command
     if jobs and allow_outage:
         yield f"If {', '.join(jobs)} does not end within {SHORT_JOB} s, the drain or an engine restart will interrupt it"
     elif jobs:
-        yield f"To continue without waiting for {', '.join(jobs)}, add -e maintain_allow_outage=true"
+        yield f"To continue without waiting for {', '.join(jobs)}, add " + _ALLOW_OUTAGE

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The phases of rolling maintenance. The package maintenance has their parts."""
+"""Plan and report rolling maintenance. The other files of this folder have the parts."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def plan(play: Play) -> MaintainPlan:
         except Refused as error:
             if len(swarms) == 1:
                 raise
-            decided.left_out.append(f"swarm {swarm.cluster_id} is skipped: {error}")
+            decided.left_out.append(say.text(t"{say.swarm(swarm.cluster_id)} is skipped: {error}"))
             continue
         SwarmScheduler(play, swarm, decided).schedule()
         if any(host in decided.turns[turn] for turn in NEW_TURNS for host in hosts):
@@ -90,7 +90,7 @@ def _skipped_strays(play: Play, health: HealthResult) -> t.Iterator[str]:
     for stray in health.others:
         is_manager = stray.host in play.for_host(stray.host).members("swarm_managers_group")
         if (stray.problem or stray.state == "unreachable") and (is_manager or lacks_a_host):
-            yield f"{stray.host} is skipped: {stray.problem or 'the host cannot be reached'}"
+            yield say.text(t"{stray.host} is skipped: {stray.problem or 'the host cannot be reached'}")
 
 
 @PLANNER.phase(required=["__maintain_plan"], optional=["__maintain_backup_result"])
@@ -232,13 +232,13 @@ def report(play: Play) -> MaintainReport:
             changes[host] = _changes(step, nodes.get(step.id), progress)
             result.lines.append(detail(_success_line(host, nodes.get(step.id), changes[host])))
             for broken in progress.broken_applications(step.cluster_id):
-                result.failures.append(f"Stopped after the maintenance of {host}: {broken}")
+                result.failures.append(say.text(t"Stopped after the maintenance of {host}: {broken}"))
         elif step.id in out_of_service:
             remedy = "Repair it and run again to resume with this node"
             result.failures.append(say.text(t"{host} is out of service: {progress.failure()}. {remedy}."))
         elif progress.has_started and step.id not in nodes:
             remedy = "Run again when a manager answers"
-            result.failures.append(f"{host} may be out of service: {progress.failure()}. {remedy}.")
+            result.failures.append(say.text(t"{host} may be out of service: {progress.failure()}. {remedy}."))
         elif progress.has_started:
             result.failures.append(say.text(t"{host} is in service as before: {progress.failure()}."))
         else:
@@ -277,7 +277,7 @@ def _verdict(changes: t.Mapping[str, list[str]], *, is_check_mode: bool) -> list
 
 
 def _broken_at_the_end(play: Play, decided: MaintainPlan) -> list[str]:
-    """The failures of the last check of the applications, in the swarms that no earlier check has stopped."""
+    """Return the failures of the last check of the applications, in the swarms that no earlier check has stopped."""
     if not decided.nodes:  # then there was no check
         return []
     checked = play.outcome("applications", Checked).value or Checked({})
@@ -289,7 +289,7 @@ def _broken_at_the_end(play: Play, decided: MaintainPlan) -> list[str]:
 
 
 def _cleaned_up(outcomes: t.Mapping[str, Outcome[object]]) -> set[str]:
-    """The IDs of the abandoned nodes that were returned to service."""
+    """Return the IDs of the abandoned nodes that were returned to service."""
     attempts = (item for outcome in outcomes.values() for item in outcome.items)
     return {attempt.loop_item(AbandonedNode).id for attempt in attempts if not attempt.cause}
 

@@ -60,11 +60,11 @@ class MaintenanceProgress:
         return self.has_succeeded and self._checked is None
 
     def broken_applications(self, cluster_id: str) -> list[str]:
-        """What worked before the run, and not after the maintenance of this host."""
+        """Return what worked before the run, and not after the maintenance of this host."""
         return self._checked.broken.get(cluster_id, []) if self._checked else []
 
     def failure(self) -> str:
-        """Why the maintenance of the host failed."""
+        """Return why the maintenance of the host failed."""
         if missing := missing_mounts(self._play, self._host):
             return f"{', '.join(missing)} is not mounted any more, so tasks would start without their data"
         for outcome in (self._prepared, self._begun, self._ended, self._containers):
@@ -75,10 +75,10 @@ class MaintenanceProgress:
             return "its host became unreachable, or left the play with an error above"
         task = self._play.outcome("ansible_failed_task", FailedTask, self._host).read_as(FailedTask)
         name = task.name or task.action
-        return f"the task '{name}' failed: {cause}" if name else cause
+        return say.text(t"the task '{name}' failed: {cause}") if name else cause
 
     def outages(self) -> dict[str, float]:
-        """Seconds without a running task, by service. The drain saw only the start of outages that lasted until the end."""
+        """Return the seconds without a running task, by service. The drain saw only the start of outages that lasted until the end."""
         begun = self._begun.value
         ended = self._ended.value
         during_drain = begun.drained.interrupted if begun and begun.drained else []
@@ -99,7 +99,7 @@ def is_out_of_time(decided: MaintainPlan, minutes: float, now: float) -> bool:
 
 
 def backups(play: Play) -> list[SwarmBackup]:
-    """The outcome of the backup for each swarm; empty if the backup of this run has left no report."""
+    """Return the outcome of the backup for each swarm; empty if the backup of this run has left no report."""
     report = play.outcome("backup_result", BackupReport).value
     if report is None or report.decided_at < play.required("plan", MaintainPlan).decided_at:
         return []
@@ -107,9 +107,9 @@ def backups(play: Play) -> list[SwarmBackup]:
 
 
 def backup_problems(play: Play) -> dict[str, str]:
-    """An error for each swarm whose backup or test restore has failed or is missing, by cluster ID."""
+    """Return an error for each swarm whose backup or test restore has failed or is missing, by cluster ID."""
     problems = {
-        cluster_id: f"swarm {cluster_id} was not backed up: {cause}"
+        cluster_id: say.text(t"{say.swarm(cluster_id)} was not backed up: {cause}")
         for cluster_id, cause in _without_backup(play).items()
     }
     rehearsals = play.outcome("rehearsal", RehearsalPlan).value or RehearsalPlan()
@@ -123,13 +123,13 @@ def backup_problems(play: Play) -> dict[str, str]:
             cluster_id = rehearsal.cluster_id
             engine = ", ".join(rehearsal.packages)
             problems[cluster_id] = say.text(
-                t"swarm {cluster_id} failed the test restore on the new engine ({engine}): {problem}"
+                t"{say.swarm(cluster_id)} failed the test restore on the new engine ({engine}): {problem}"
             )
     return problems
 
 
 def _without_backup(play: Play) -> dict[str, str]:
-    """Why a swarm has no good backup, by cluster ID. One that only resumes unfinished nodes needs none."""
+    """Return why a swarm has no good backup, by cluster ID. One that only resumes unfinished nodes needs none."""
     decided = play.required("plan", MaintainPlan)
     reported = {swarm.cluster_id: swarm for swarm in backups(play) if swarm.cluster_id}
     causes = {cluster_id: swarm.problem or "" for cluster_id, swarm in reported.items() if not swarm.good}

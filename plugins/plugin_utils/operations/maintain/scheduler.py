@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import shlex
 from pathlib import Path
 
 from ....module_utils import say
@@ -108,7 +107,7 @@ class SwarmScheduler:
         )
 
     def _keyless_problem(self) -> str:
-        """Why a manager would stay locked after its restart."""
+        """Return why a manager would stay locked after its restart."""
         site = self._play.shared
         for node in self._swarm.nodes if self._swarm.autolock else ():
             host = self._hosts.get(node.id, "")
@@ -119,7 +118,7 @@ class SwarmScheduler:
         return ""
 
     def _skip_swarm(self, problem: str) -> None:
-        self._plan.left_out.append(say.text(t"swarm {self._swarm.cluster_id} is skipped: {problem}"))
+        self._plan.left_out.append(say.text(t"{say.swarm(self._swarm.cluster_id)} is skipped: {problem}"))
 
     def _select_due_nodes(self) -> DueNodes:
         """Select the nodes that need maintenance.
@@ -132,10 +131,8 @@ class SwarmScheduler:
             host = self._hosts.get(node.id)
             upgrade = self._upgrades[node.id]
             if host is None:
-                reason = "is skipped: it is not a host of this run"
-                self._plan.lines.append(
-                    with_brief(f"{node.name} {reason}", f"{short_name(node, self._nodes)} {reason}")
-                )
+                reason = " is skipped: it is not a host of this run"
+                self._plan.lines.append(with_brief(node.name + reason, short_name(node, self._nodes) + reason))
                 continue
             if node not in self._in_maintenance and not describe_work(self._options_of(node)):
                 self._plan.lines.append(say.warning(f"{host} is skipped: its variables request no work"))
@@ -144,7 +141,7 @@ class SwarmScheduler:
             is_silent = state in SILENT_STATES
             problem = describe_state(state) if is_silent else upgrade.problem
             if problem:
-                self._plan.left_out.append(f"{host} is skipped: {problem}")
+                self._plan.left_out.append(say.text(t"{host} is skipped: {problem}"))
             if node in self._in_maintenance and not is_silent:
                 due["begun"].append(node)
             elif not problem and (
@@ -152,12 +149,13 @@ class SwarmScheduler:
             ):
                 due[_turn_of(node)].append(node)
             elif not problem and has_tasks_or_reboot(self._options_of(node)):
-                finished[host] = shlex.quote(node.id)
+                finished[host] = node.id
         if finished:
-            self._plan.lines.append(
-                f"{', '.join(finished)} had the same work in the last six days. To make it due again, run on a manager: "
-                f"echo {' '.join(finished.values())} | xargs -n1 docker node update --label-rm {MAINTAINED}"
+            forget = say.command(
+                t"echo {say.words(finished.values())} | xargs -n1 docker node update --label-rm {MAINTAINED}"
             )
+            done = f"{', '.join(finished)} had the same work in the last six days"
+            self._plan.lines.append(say.text(t"{done}. To make it due again, run on a manager: {forget}"))
         return due
 
     def _workloads(self) -> Workloads:
@@ -223,20 +221,20 @@ class SwarmScheduler:
         cluster_id = self._swarm.cluster_id
         nodes = {self._hosts[node.id]: node for node in scheduled}
         later = [self._hosts[node.id] for node in postponed]
-        line = f"swarm {cluster_id}: {', '.join(nodes) or 'no node is due'}"
+        line = say.text(t"{say.swarm_label(cluster_id)}{', '.join(nodes) or 'no node is due'}")
         if later:
             line += f"; in the next run {', '.join(later)}"
         if not nodes:
             return detail(line)
         rows = [self._row(host, nodes[host]) for host in self._plan.nodes if host in nodes]
         rows += [{"HOST": host, "PLAN": "waits for the next run"} for host in later]
-        return with_brief(line, f"Swarm {cluster_id} will be maintained in this order:", *rows)
+        return with_brief(line, t"{say.capitalized(say.swarm(cluster_id))} will be maintained in this order:", *rows)
 
     def _row(self, host: str, node: Node) -> Row:
         step = self._plan.nodes[host]
         upgrade = self._upgrades[node.id]
         work = ["resume an earlier run, which must have ended"] if node in self._in_maintenance else []
-        work += [upgrade.summary.removesuffix(", reboot")] if upgrade.summary not in ("", "reboot") else []
+        work += [upgrade.changes] if upgrade.changes else []
         if tasks := self._options_of(node).tasks:
             work.append(f"run {Path(tasks).name}")
         work += {"yes": ["reboot"], "ask": ["reboot if needed"], "no": []}[step.reboot]

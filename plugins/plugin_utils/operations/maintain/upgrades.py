@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node, is_version, version_tuple
 from ....module_utils.errors import Refused
 from ....module_utils.host.software.packages import download_command
@@ -29,8 +30,14 @@ class Upgrade:
     packages: t.Sequence[str] = ()  #: the packages to install, in the package manager's syntax
     fetch: t.Sequence[str] = ()  #: the command that downloads them in advance
     engine_packages: t.Sequence[str] = ()  #: the packages of the new engine
-    summary: str = ""  #: for the plan; empty if there is nothing to do
+    changes: str = ""  #: the same in words
+    needs_reboot: bool = False
     problem: str = ""  #: why the upgrade is impossible
+
+    @property
+    def summary(self) -> str:
+        """The changes and the reboot, for the plan. Empty if there is nothing to do."""
+        return ", ".join(filter(None, [self.changes, "reboot" if self.needs_reboot else ""]))
 
 
 def upgrade_of(node: Node, info: HostInfo | None, options: MaintainOptions) -> Upgrade:
@@ -38,14 +45,14 @@ def upgrade_of(node: Node, info: HostInfo | None, options: MaintainOptions) -> U
     try:
         return _plan_upgrade(node, info, options) if info is not None else Upgrade()
     except Refused as error:
-        return Upgrade(problem=f"{error.cause}. {error.remedy}")
+        return Upgrade(problem=say.text(t"{error.cause}. {error.remedy}"))
 
 
 def _plan_upgrade(node: Node, info: HostInfo, options: MaintainOptions) -> Upgrade:
     """Plan the package changes. Raises Refused if the requested version cannot be installed."""
     packages = info.facts.packages
     if packages is None:
-        cause = f"its packages could not be read ({info.cause or 'see the warning'})"
+        cause = t"its packages could not be read ({info.cause or 'see the warning'})"
         raise Refused(_UPGRADE, cause, "Fix the cause and run again")
     installed = packages.installed or EngineRelease(node.engine_version, [])
     if options.packages == "all":
@@ -61,14 +68,13 @@ def _plan_upgrade(node: Node, info: HostInfo, options: MaintainOptions) -> Upgra
         summary.append(counted(len(packages.upgrades), "package"))
         if packages.held:
             summary.append(f"on hold: {', '.join(packages.held)}")
-    if info.facts.reboot_required and options.reboot != "never":
-        summary.append("reboot")
+    needs_reboot = bool(info.facts.reboot_required) and options.reboot != "never"
     fetch = download_command(packages.manager, changes) if changes else ()
-    return Upgrade(engine, changes, fetch, target.packages if engine else (), ", ".join(summary))
+    return Upgrade(engine, changes, fetch, target.packages if engine else (), ", ".join(summary), needs_reboot)
 
 
 def _choose_release(packages: PackageInfo, wanted: str) -> EngineRelease:
-    """The installed release if it matches the requested version, or else the first available one that does."""
+    """Return the installed release if it matches the requested version, or else the first available one that does."""
     installed = packages.installed
     available = packages.available
     if installed is None:

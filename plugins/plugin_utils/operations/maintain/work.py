@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The work that the options request, and whether a host still needs it."""
+"""Describe the work that the options request, and decide whether a host still needs it."""
 
 from __future__ import annotations
 
 import hashlib
 from pathlib import Path
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment
@@ -47,9 +48,9 @@ def require_work(of_hosts: list[MaintainOptions]) -> None:
     """Refuse options that request nothing on any host, or contradict each other on one."""
     if not any(map(describe_work, of_hosts)):
         remedy = (
-            "To upgrade the engine, add -e maintain_engine_version=newest. To upgrade all packages, add "
-            "-e maintain_packages=all. To reboot, add -e maintain_reboot=always. For your own tasks, add "
-            "-e maintain_tasks=FILE"
+            t"To upgrade the engine, add {say.options({'maintain_engine_version': 'newest'})}. "
+            t"To upgrade all packages, add {say.options({'maintain_packages': 'all'})}. To reboot, "
+            t"add {say.options({'maintain_reboot': 'always'})}. For your own tasks, add {say.options({'maintain_tasks': 'FILE'})}"
         )
         raise Refused("maintain nodes", "no work was requested", remedy)
     for options in of_hosts:

@@ -61,9 +61,8 @@ _SETTLE_TIMEOUT = 30
 @dataclasses.dataclass(kw_only=True)
 class SelectionPlan(Plan):
     moves: list[str] = dataclasses.field(default_factory=list)  #: the hosts that rejoin, in order
-    alone: dict[str, single_manager_move.LoneMove] = dataclasses.field(
-        default_factory=dict
-    )  #: the only managers of their swarms
+    #: The only managers of their swarms.
+    alone: dict[str, single_manager_move.LoneMove] = dataclasses.field(default_factory=dict)
     unchecked: list[str] = dataclasses.field(default_factory=list)  #: an error for each manager that may need a move
 
 
@@ -182,14 +181,14 @@ def _unchecked(play: Play) -> list[str]:
     remedy = say.text(
         t"Bring it back, and run again. If it is gone for good, add {say.options({'move_manager_lost_managers': lost})}"
     )
-    return [f"Could not check the address of {host}: {info.why}. {remedy}" for host, info in silent.items()]
+    return [say.text(t"Could not check the address of {host}: {info.why}. {remedy}") for host, info in silent.items()]
 
 
 def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[str]:
     """Add what swarm_move has found in check mode to the plan, and return the intent."""
     preview = play.outcome("preview", MoveResult, host)
     if preview.message:  # the task has failed_when: false
-        result.failures.append(f"{host}: {preview.message}")
+        result.failures.append(say.text(t"{host}: {preview.message}"))
         return []
     intent = single_manager_move.intent(play, host, preview.value)
     if not intent:
@@ -210,7 +209,7 @@ def _describe_lone_move(result: SelectionPlan, play: Play, host: str) -> list[st
     ignored=["__swarm_later"],
 )
 def verify_alone(play: Play) -> Plan:
-    """The report of roles/move_manager/tasks/alone.yml."""
+    """Report the move of a swarm's only manager (roles/move_manager/tasks/alone.yml)."""
     moved = single_manager_move.report(play)
     holds = hold_report(play)
     silent = silent_workers(play, final_view(play).nodes)
@@ -287,16 +286,16 @@ def verify(play: Play) -> Plan:
     address = recorded_address(infos[host])
     if traces or not is_at_own_address(infos[host], play.address_of(host)):
         state = f"its state is {infos[host].state} at {address or 'no address'}"
-        problems = ". ".join(filter(None, [joining.join_failure(play, host), state, *traces]))
+        problems = say.join(". ", filter(None, [joining.join_failure(play, host), state, *traces]))
         remedy = "Run again, and rejoin any worker that still uses the old manager address"
-        return Plan(failures=[f"The move of {host} is incomplete: {problems}. {remedy}."])
+        return Plan(failures=[say.text(t"The move of {host} is incomplete: {problems}. {remedy}.")])
     lines, failures = joining.outcome(play)
     moved = f"{host} is a manager at {address}" + (f", and {old} is no longer in use" if old else "")
     return Plan(lines=[detail(moved), *lines], failures=failures, verdict=[f"The move is complete: {moved}."])
 
 
 def _named_hosts(play: Play) -> list[str]:
-    """The managers that the user selected. Empty if they are to be detected."""
+    """Return the managers that the user selected. Empty if they are to be detected."""
     infos = play.latest("swarm_managers_group")
     patterns = play.options_for(MoveManagerOptions).hosts
     named = host_names.expand(patterns, infos, play.groups)
@@ -313,7 +312,7 @@ def _named_hosts(play: Play) -> list[str]:
 
 
 def _participants(play: Play, target: str = "") -> HostInfos:
-    """The managers of the inventory without move_manager_lost_managers. A restored target may have the name of a lost one."""
+    """Return the managers of the inventory without move_manager_lost_managers. A restored target may have the name of a lost one."""
     infos = play.latest("swarm_managers_group")
     lost = host_names.hosts_named(play.options_for(MoveManagerOptions).lost_managers, infos)
     return {host: info for host, info in infos.items() if host == target or host not in lost}
@@ -340,7 +339,7 @@ def _moves_alone(infos: HostInfos, host: str) -> bool:
 
 
 def _plan_rejoin(play: Play, host: str, step: ManagerMoveStep) -> joining.Join:
-    """How the manager that moves joins again. Without a quorum its workloads are unknown until the phase `move`."""
+    """Plan how the moving manager joins again. Without a quorum its workloads are unknown until the phase `move`."""
     view = play.latest("swarm_managers_group")[step.through or host]
     return joining.plan_join(
         play,
@@ -402,14 +401,14 @@ def _cleanup_step(infos: HostInfos, info: HostInfo) -> ManagerMoveStep:
 
 
 def _other_manager(infos: HostInfos, target: str) -> str:
-    """Another manager with a quorum in the target's swarm, or in the swarm that it has left. Empty if none."""
+    """Find another manager with a quorum in the target's swarm, or in the swarm that it has left. Empty if none."""
     cluster_id = _former_swarm(infos, target) if infos[target].state == "inactive" else infos[target].cluster_id
     managers = [host for host, info in infos.items() if info.state == "manager" and cluster_id in ("", info.cluster_id)]
     return min((host for host in managers if host != target), default="")
 
 
 def _former_swarm(infos: HostInfos, target: str) -> str:
-    """The cluster ID of the swarm that a host has left. Empty unless the play has several swarms. Raises Refused."""
+    """Return the cluster ID of the swarm that a host has left. Empty unless the play has several swarms. Raises Refused."""
     found = swarms.swarms_of(infos)
     if len(found) < 2:
         return ""
@@ -437,7 +436,7 @@ def _old_and_new_address(info: HostInfo, wanted: str, attempted: str) -> tuple[s
 
 
 def _renumbered_peers(play: Play, infos: HostInfos, target: str, cluster_id: str) -> list[str]:
-    """The other managers that need their old address to regain the quorum."""
+    """Return the other managers that need their old address to regain the quorum."""
     return [
         host
         for host, info in sorted(infos.items())
@@ -450,10 +449,11 @@ def _renumbered_peers(play: Play, infos: HostInfos, target: str, cluster_id: str
 
 def _require_no_other_managers(view: HostInfo, attempted: str) -> None:
     others = [
-        f"{node.hostname} ({node.manager.address}, {node.manager.reachability})"
+        say.text(t"{say.node(node.hostname)} ({node.manager.address}, {node.manager.reachability})")
         for node in view.nodes
         if node.manager and node.id != view.node_id
     ]
     if others:
         remedy = "Add them to the inventory, make them reachable, or remove them from the swarm"
-        raise Refused(attempted, f"the other managers of this swarm cannot be queried: {', '.join(others)}", remedy)
+        cause = "the other managers of this swarm cannot be queried: " + say.join(", ", others)
+        raise Refused(attempted, cause, remedy)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.engine.model import SETTINGS_NOTE
 from ....module_utils.results.info import ADDRESS
@@ -76,14 +77,14 @@ def _workers(play: Play, cluster_id: str) -> dict[str, HostInfo]:
 
 
 def _cut_off_workers(play: Play, view: HostInfo) -> list[str]:
-    """The running workers that the swarm waits for, and that did not know the manager's address when they were inspected."""
+    """Return the running workers that the swarm waits for, and that did not know the manager's address when they were inspected."""
     away = {node.id for node in view.nodes if node.state != "ready"}
     workers = _workers(play, view.cluster_id).items()
     return [host for host, info in workers if info.node_id in away and is_cut_off(info, manager_addresses(view))]
 
 
 def intent(play: Play, host: str, preview: MoveResult | None) -> str:
-    """What will be done; empty if nothing. `preview` is what swarm_move found in check mode, unless the host is a delegate."""
+    """Say what the move will do; empty if nothing. `preview` is what swarm_move found in check mode, unless the host is a delegate."""
     if not (preview.relocated if preview else _has_wrong_address(play, host)):
         is_unfinished = _is_unfinished(play, host)
         return (
@@ -118,11 +119,10 @@ def report(play: Play) -> Plan:
         )
     result.lines += [*parking.report_lines(play), *moved.left_data]
     if away := [node for node in view.nodes if node.role == "worker" and node.state != "ready"]:
-        result.lines.append(detail(f"Workers that are not connected: {', '.join(node.name for node in away)}"))
+        result.lines.append(detail(t"Workers that are not connected: {say.join(', ', (node.name for node in away))}"))
         result.closing_warnings.append(
             to_do(
-                f"reconnect {', '.join(node.hostname for node in away)}, once running and in the inventory: "
-                "ansible-playbook quorate.swarm.bring_nodes_back"
+                t"reconnect {say.nodes(node.hostname for node in away)}, once running and in the inventory: {say.playbook('bring_nodes_back')}"
             )
         )
     if missing := _cut_off_workers(play, view):

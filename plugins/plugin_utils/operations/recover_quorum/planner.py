@@ -55,9 +55,7 @@ class SurvivorChoice(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class FirstChoice(SurvivorChoice):
-    preview_on: str = (
-        ""  #: a manager with a quorum, if the plan needs to know what bringing the nodes back would change
-    )
+    preview_on: str = ""  #: a manager with a quorum, if the plan must know what bringing the nodes back would change
     #: By host, what the inspection has found. A host whose engine was started or unlocked since is asked again.
     storage: dict[str, HostStorage] = dataclasses.field(default_factory=dict)
 
@@ -123,9 +121,9 @@ def _wake_intent(options: RecoverQuorumOptions) -> str:
     intent = "The run will start or unlock these managers, and bring the other nodes back once there is a quorum."
     if not options.force:
         return intent
-    return (
-        f"{intent} If the quorum does not return, it will force a new cluster. To rule that out, and see its plan first, "
-        "add -e recover_quorum_force=false."
+    return say.text(
+        t"{intent} If the quorum does not return, it will force a new cluster. "
+        t"To rule that out, and see its plan first, add {say.options({'recover_quorum_force': 'false'})}."
     )
 
 
@@ -177,7 +175,7 @@ def quorum_outlook(infos: HostInfos, lost: t.Iterable[str]) -> tuple[bool, int]:
 
 
 def _members(infos: HostInfos) -> HostInfos:
-    """The hosts that are or were managers of a swarm, by name."""
+    """Return the hosts that are or were managers of a swarm, by name."""
     apart = ("worker", "inactive")
     return {host: info for host, info in sorted(infos.items()) if info.cluster_id and info.state not in apart}
 
@@ -218,7 +216,7 @@ def plan(play: Play) -> RecoveryPlan:
         _require_no_partition(members, recovery.with_quorum)
         recovery.was_woken = starts.holds_tasks
         recovery.through = api_host(infos, recovery.cluster_id) or ""
-        recovery.lines.append(f"swarm {recovery.cluster_id} has its quorum, so no new cluster will be forced")
+        recovery.lines.append(say.swarm(recovery.cluster_id) + " has its quorum, so no new cluster will be forced")
         if play.needs_confirmation:
             _add_completion(recovery, play)
         return recovery
@@ -246,12 +244,13 @@ def plan(play: Play) -> RecoveryPlan:
         recovery.lines += parking.impact_lines(preview.impact or (), preview.staying or {})
     newer_logs = list(_newer_logs(infos))
     recovery.lines += map(say.warning, newer_logs)
-    recovery.intent = " ".join([_intent(recovery, joins=options.join), *newer_logs])
+    recovery.intent = say.join(" ", [_intent(recovery, joins=options.join), *newer_logs])
     if not options.force:
-        recovery.failures.append(
-            f"No new cluster was forced, because recover_quorum_force is false. {recovery.intent} "
-            "To do that, run again without recover_quorum_force."
+        failure = say.text(
+            t"No new cluster was forced, because recover_quorum_force is false. {recovery.intent} "
+            t"To do that, run again without recover_quorum_force."
         )
+        recovery.failures.append(failure)
     return recovery
 
 
@@ -261,7 +260,9 @@ def _add_completion(recovery: RecoveryPlan, play: Play) -> None:
     changes += [f"Will start the standalone containers of {host}" for host in recovery.finish]
     if changes:
         recovery.lines += changes
-        recovery.intent = f"The run will bring the missing nodes and services of swarm {recovery.cluster_id} back."
+        recovery.intent = say.text(
+            t"The run will bring the missing nodes and services of {say.swarm(recovery.cluster_id)} back."
+        )
 
 
 def _only_cluster(play: Play, infos: HostInfos) -> str:
@@ -326,9 +327,9 @@ def _newer_logs(infos: HostInfos) -> t.Iterator[str]:
     for host, info in _members(infos).items():
         raft = info.state_directory.raft
         if raft and raft.commit_index > best.commit_index:
-            yield (
-                f"{host} has a NEWER raft log than {survivor} (entry {raft.commit_index} against {best.commit_index}), but "
-                f"cannot be used: {info.why.rstrip('.')}. Its later changes are lost unless you get it running first."
+            yield say.text(
+                t"{host} has a NEWER raft log than {survivor} (entry {raft.commit_index} against {best.commit_index}), but "
+                t"cannot be used: {info.why.rstrip('.')}. Its later changes are lost unless you get it running first."
             )
 
 
@@ -349,7 +350,7 @@ def _add_fencing(recovery: RecoveryPlan, play: Play, infos: HostInfos) -> fencin
         starts = play.required("wake", WakePlan)
         unchanged = _NOT_FORCED if starts.start or starts.unlock else "Nothing was changed"
         needed = {} if play.options_for(RecoverQuorumOptions).force else {"recover_quorum_force": "true"}
-        cause = say.text(t"another manager may be alive. {unchanged}.\n{fence.refusal(play, _LOST, **needed)}")
+        cause = t"another manager may be alive. {unchanged}.\n{fence.refusal(play, _LOST, **needed)}"
         raise Refused("recover the quorum", cause)
     _require_startable(infos, fence.running)
     recovery.stop = fence.running
@@ -371,12 +372,10 @@ def _require_minority(play: Play, recovery: RecoveryPlan, infos: HostInfos) -> N
             voters.append(host)
     if len(voters) >= majority(len(recovery.fenced)):
         raise _refused(
-            say.text(
-                t"enough managers for a quorum are running ({', '.join(sorted([recovery.survivor, *voters]))}), so a forced "
-                t"cluster could become a second swarm. Repair the network between them (TCP port 2377). To find the blocked "
-                t"links: {CHECK_HEALTH.command}. If that is impossible, power off {', '.join(voters)}, and add "
-                t"{say.options({_LOST: ','.join([*recovery.lost, *voters])})}"
-            )
+            t"enough managers for a quorum are running ({', '.join(sorted([recovery.survivor, *voters]))}), so a forced "
+            t"cluster could become a second swarm. Repair the network between them (TCP port 2377). To find the blocked "
+            t"links: {CHECK_HEALTH.command}. If that is impossible, power off {', '.join(voters)}, and add "
+            t"{say.options({_LOST: ','.join([*recovery.lost, *voters])})}"
         )
 
 
@@ -386,30 +385,32 @@ def _require_startable(infos: HostInfos, hosts: t.Iterable[str]) -> None:
     for host in hosts:
         for problem in infos[host].facts.start_problems or ():
             if problem.kind == CONFIGURATION:
-                causes.append(f"the engine of {host} would not start again: {problem.message}. {problem.remedy}")
+                causes.append(
+                    say.text(t"the engine of {host} would not start again: {problem.message}. {problem.remedy}")
+                )
     if causes:
-        raise _refused("; ".join(causes))
+        raise _refused(say.join("; ", causes))
 
 
 def _without_survivor(cause: str, infos: HostInfos) -> Refused:
-    """The refusal for a swarm without a running manager. Damaged state is a case for the repair."""
-    error = _refused(f"{cause}: {describe_states(infos)}")
+    """Return the refusal for a swarm without a running manager. Damaged state is a case for the repair."""
+    error = _refused(t"{cause}: {describe_states(infos)}")
     damaged = [host for host, info in infos.items() if info.state_directory.problems or info.state == "error"]
     if damaged:
-        error.remedy += f". The state of {', '.join(damaged)} is damaged. Run: ansible-playbook quorate.swarm.repair"
+        error.remedy += f". The state of {', '.join(damaged)} is damaged. Run: " + say.playbook("repair")
     elif all(info.state in ("inactive", "unreachable") for info in infos.values()):
-        error.remedy += ". If no manager can be started again, restore a backup: ansible-playbook quorate.swarm.restore"
+        error.remedy += ". If no manager can be started again, restore a backup: " + say.playbook("restore")
     return error
 
 
-def _refused(cause: str) -> Refused:
+def _refused(cause: say.Wording) -> Refused:
     return Refused("recover the quorum", cause, _NOT_FORCED)
 
 
 def _intent(recovery: RecoveryPlan, *, joins: bool) -> str:
-    text = (
-        f"The quorum of swarm {recovery.cluster_id} is lost. The recovery will make {recovery.survivor} its only manager "
-        "(the survivor with the most recent raft log)"
+    text = say.text(
+        t"The quorum of {say.swarm(recovery.cluster_id)} is lost. The recovery will make "
+        t"{recovery.survivor} its only manager (the survivor with the most recent raft log)"
     )
     if recovery.stop:
         text += f", while the engines of {', '.join(recovery.stop)} are stopped"
@@ -460,7 +461,9 @@ def report(play: Play) -> RecoveryReport:
     result = play.outcome("result", CompletedRecovery).value
     before = Baseline.of(result.inventory) if result and result.inventory else Baseline()
     rejoins = report_rejoins(play, before, play.options_for(RecoverQuorumOptions).lost_managers)
-    not_ready = [f"{host}: {ready.cause}." for host, ready in play.outcomes("ready", object).items() if ready.failed]
+    not_ready = [
+        say.text(t"{host}: {ready.cause}.") for host, ready in play.outcomes("ready", object).items() if ready.failed
+    ]
     failures = [*rejoins.failures, *not_ready]
     phases = [Phase("wait for a quorum and plan", recovery.began)]
     if result:

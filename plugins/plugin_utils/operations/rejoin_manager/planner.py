@@ -90,7 +90,7 @@ def plan(play: Play) -> RejoinPlan:
     raft_address = swarm.view.raft_address
     return RejoinPlan(
         lines=[*map(detail, lines), *join.lines],
-        verdict=[] if intent else [f"Nothing was changed. {lines[0]}"],
+        verdict=[] if intent else [say.text(t"Nothing was changed. {lines[0]}")],
         demote=node_refs(demote),
         joining={target: join.step} if intent else {},
         holds=join.holds,
@@ -138,7 +138,7 @@ def report(play: Play) -> Plan:
         return Plan(
             lines=[detail(f"{target} is a reachable manager"), *lines, detail(quorum_line(end))],
             failures=failures,
-            verdict=[f"{target} has rejoined the swarm as a manager.", f"  {quorum_line(end)}"],
+            verdict=[f"{target} has rejoined the swarm as a manager.", say.text(t"  {quorum_line(end)}")],
         )
     if is_back:
         outcome = "It is a manager again, as before."
@@ -154,16 +154,13 @@ def _require_host(infos: HostInfos, target: str) -> HostInfo:
         raise _refused(target, "it is not a host of this play", "Set rejoin_manager_host to a manager in the inventory")
     info = infos[target]
     if info.is_silent:
-        remedy = say.text(
-            t"Bring the host back. If it is gone for good, remove its node: "
-            t"ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': target})}"
-        )
-        raise _refused(target, say.text(t"{info.why}, and only the host itself can leave and join"), remedy)
+        remedy = t"Bring the host back. If it is gone for good, remove its node: {say.playbook('remove_node', {'remove_node_node': target})}"
+        raise _refused(target, t"{info.why}, and only the host itself can leave and join", remedy)
     return info
 
 
 def _former_nodes(infos: HostInfos, target: str, swarm: Swarm) -> list[Node]:
-    """The host's earlier nodes: managers first, then the most recently changed."""
+    """Return the host's earlier nodes: managers first, then the most recently changed."""
     in_use = {info.node_id for info in infos.values()}
     former = [node for node in swarm.view.nodes if node.id not in in_use and _is_former(infos[target], node)]
     return sorted(former, key=lambda node: (node.role == "manager", node.version), reverse=True)
@@ -171,28 +168,31 @@ def _former_nodes(infos: HostInfos, target: str, swarm: Swarm) -> list[Node]:
 
 def _describe_rejoin(target: str, info: HostInfo, swarm: Swarm, replaced: list[Node]) -> tuple[list[str], str]:
     """Return the plan's lines and intent for a host that will join."""
+    name = say.swarm(swarm.cluster_id)
     if info.state == "inactive":
-        action = f"join swarm {swarm.cluster_id} as a manager"
+        action = say.text(t"join {name} as a manager")
     else:
-        action = f"leave swarm {swarm.cluster_id} and rejoin it. Its tasks will stop, and its state will be deleted or set aside"
-    intent = f"{target} ({info.why}) will {action}."
+        action = say.text(
+            t"leave {name} and rejoin it. Its tasks will stop, and its state will be deleted or set aside"
+        )
+    intent = say.text(t"{target} ({info.why}) will {action}.")
     if replaced:
         intent += " It will keep its labels and availability."
-    lines = [f"{target}: {info.why}", f"Will join {target} to swarm {swarm.cluster_id} through {swarm.host}"]
-    return [*lines, *(f"Will replace {node.name}" for node in replaced)], intent
+    lines = [f"{target}: " + info.why, say.text(t"Will join {target} to {name} through {swarm.host}")]
+    return [*lines, *(say.text(t"Will replace {node.name}") for node in replaced)], intent
 
 
 def _describe_cleanup(target: str, info: HostInfo, swarm: Swarm, replaced: list[Node]) -> tuple[list[str], str]:
     """Return the plan's lines and intent for a healthy manager. The intent is empty if nothing is left to do."""
     healthy = f"{target} is a reachable manager"
     if replaced:
-        names = ", ".join(node.name for node in replaced)
+        names = say.join(", ", (node.name for node in replaced))
         intent = f"{target} will replace its former nodes, and inherit their labels and availability if it has none."
-        return [f"{healthy}, and its former nodes are still listed: {names}"], intent
+        return [say.text(t"{healthy}, and its former nodes are still listed: {names}")], intent
     if joining.unfinished_rejoin(info, swarm.cluster_id):
         intent = f"The held tasks of {target} will be released, and its containers reconnected."
         return [f"{healthy}, but its rejoin was interrupted"], intent
-    return [f"{healthy}. To rejoin it anyway, add -e rejoin_manager_even_if_healthy=true"], ""
+    return [f"{healthy}. To rejoin it anyway, add " + say.options({"rejoin_manager_even_if_healthy": "true"})], ""
 
 
 def _is_former(info: HostInfo, node: Node) -> bool:
@@ -206,7 +206,7 @@ def _has_address_of(info: HostInfo, node: Node) -> bool:
 
 
 def _advertise_address(info: HostInfo, inventory_address: str, swarm: Swarm, replaced: list[Node]) -> str:
-    """The address to advertise: that of the inventory; none if the host remembers one; else one that its nodes had."""
+    """Choose the address to advertise: that of the inventory; none if the host remembers one; else one that its nodes had."""
     if inventory_address or joining.previous_network(info, swarm.cluster_id).advertise_address:
         return inventory_address
     known = [host_of(node.manager.address) for node in replaced if node.manager] + [node.address for node in replaced]
@@ -224,13 +224,13 @@ def _find_swarm(infos: HostInfos, target: str) -> Swarm:
             known.append(swarm)
     if cluster_id and cluster_id not in found:
         if other_swarm.is_alone(info) and not known:
-            cause = f"{other_swarm.describe(target, info)}, and no other swarm with a quorum lists it as a node"
+            cause = other_swarm.describe(target, info) + ", and no other swarm with a quorum lists it as a node"
             raise _refused(target, cause, "Check rejoin_manager_host")
         if known and info.state == "manager":
-            remedy = f"{other_swarm.way_out(target, info)}. Then run this again"
+            remedy = t"{other_swarm.way_out(target, info)}. Then run this again"
             raise _refused(target, other_swarm.describe(target, info), remedy)
         raise _refused(
-            target, f"no other manager of swarm {cluster_id}, to which it belongs, has a quorum", swarms.RECOVER
+            target, t"no other manager of {say.swarm(cluster_id)}, to which it belongs, has a quorum", swarms.RECOVER
         )
     if cluster_id:
         return found[cluster_id]
@@ -253,5 +253,5 @@ def _refuse_copied_state(infos: HostInfos, target: str, own: Node | None) -> Non
         raise _refused(target, cause, remedy)
 
 
-def _refused(target: str, cause: str, remedy: str = "") -> Refused:
+def _refused(target: str, cause: say.Wording, remedy: say.Wording = "") -> Refused:
     return Refused(f"rejoin {target}", cause, remedy)

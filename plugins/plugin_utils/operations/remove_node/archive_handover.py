@@ -11,8 +11,9 @@ from __future__ import annotations
 import dataclasses
 import posixpath
 
+from ....module_utils import say
 from ....module_utils.archive.manifest import cluster_of_name
-from ....module_utils.listing import abridged
+from ....module_utils.listing import abridged, counted
 from ....module_utils.results.info import HeldArchive, HeldState
 from ...framework.planning.lines import to_do
 from ...framework.planning.plan import Plan, Play
@@ -43,7 +44,7 @@ class ArchiveHandover:
     def intent(self) -> str:
         if not self.moves:
             return ""
-        return f"{_count(self.moves)} will move from {self.host} to {_keepers(self.moves)}."
+        return f"{counted(len(self.moves), 'archive')} will move from {self.host} to {_keepers(self.moves)}."
 
 
 def plan_handover(play: Play, host: str, cluster_id: str) -> ArchiveHandover:
@@ -94,9 +95,11 @@ def report_handover(play: Play, handover: ArchiveHandover) -> Plan:
             moved.append(move)
         else:
             cause = next(filter(None, (result.cause for result in results)), "the copy was not verified")
-            report.failures.append(f"{move.path} is still on {handover.host}: {cause}. Fix the cause, and run again.")
+            report.failures.append(
+                say.text(t"{move.path} is still on {handover.host}: {cause}. Fix the cause, and run again.")
+            )
     if moved:
-        report.verdict.append(f"{_count(moved)} moved from {handover.host} to {_keepers(moved)}.")
+        report.verdict.append(f"{counted(len(moved), 'archive')} moved from {handover.host} to {_keepers(moved)}.")
     return report
 
 
@@ -105,7 +108,7 @@ def _held(play: Play, host: str) -> HeldState:
 
 
 def _keeper(play: Play, host: str, cluster_id: str) -> str:
-    """The first other manager of a swarm whose own archives are known; empty if there is none."""
+    """Return the first other manager of a swarm whose own archives are known; empty if there is none."""
     for other, info in play.infos.items():
         if other != host and info.state == "manager" and info.cluster_id == cluster_id and info.facts.held_state:
             site = play.for_host(other).shared
@@ -116,10 +119,6 @@ def _keeper(play: Play, host: str, cluster_id: str) -> str:
 
 def _name(archive: HeldArchive) -> str:
     return posixpath.basename(archive.path)
-
-
-def _count(moves: list[ArchiveMove]) -> str:
-    return f"{len(moves)} archive{'s' * (len(moves) > 1)}"
 
 
 def _keepers(moves: list[ArchiveMove]) -> str:

@@ -86,12 +86,12 @@ def before_move(play: Play) -> Plan:
     if not moves.moves:
         return Plan()
     removal = _removal(play, moves)
-    titles = "; ".join(step.title for step in moves.moves)
-    return Plan(lines=removal.lines, intent=f"Data will move first: {titles}. {removal.pending_intent}")
+    titles = say.join("; ", (step.title for step in moves.moves))
+    return Plan(lines=removal.lines, intent=say.text(t"Data will move first: {titles}. {removal.pending_intent}"))
 
 
 def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
-    """The removal as it is possible now, or after these moves."""
+    """Plan the removal, from the present state or from that after these moves."""
     options = play.options_for(RemoveNodeOptions)
     infos = play.infos
     cluster_id, node = _find_node(infos, options.node)
@@ -113,6 +113,7 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     cluster_id = cluster_id or infos[host].cluster_id
     through = _other_manager(infos, host, cluster_id, options.node)
     name = short_name(node, infos[through].nodes, host) if node else options.node
+    attempted = "remove " + name
     result = RemovalPlan(through=through, cluster_id=cluster_id, name=name, host=host)
     result.engine_is_down = bool(host) and infos[host].state == "daemon_down"
     if node:
@@ -125,28 +126,27 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     if moves:
         workloads = moves.without_moved(workloads)
     elif node and node.state == "ready":
-        require_no_move_on(f"remove {name}", infos[through], [node_id])
+        require_no_move_on(attempted, infos[through], [node_id])
     impact = impact_of(workloads, [node_id], Event.DRAIN)
-    impact.require_no_loss(f"remove {name}", prefix=SITE_PREFIX)
+    impact.require_no_loss(attempted, prefix=SITE_PREFIX)
     option = "remove_node_move_data"
-    impact.require_data_stays(f"remove {name}", prefix=SITE_PREFIX, move_option=option)
+    impact.require_data_stays(attempted, prefix=SITE_PREFIX, move_option=option)
     if result.drain and not options.allow_stranded:
-        impact.require_takers(f"drain {name}", allowed_by="remove_node_allow_stranded", move_option=option)
+        impact.require_takers(say.text(t"drain {name}"), allowed_by="remove_node_allow_stranded", move_option=option)
     if node and node.state == "ready":
-        require_no_restore_on(f"remove {name}", workloads.services, [node_id])
+        require_no_restore_on(attempted, workloads.services, [node_id])
     seen = Observation(play, _swarm_of(infos, through))
     if node and node.state == "ready" and not moves:
-        require_no_stopped_data(f"remove {name}", seen, [node_id], move_option=option)
+        require_no_stopped_data(attempted, seen, [node_id], move_option=option)
     result.shared_volumes = shared_volumes(workloads, node_id)
-    result.lines = [detail(f"{node.name if node else name}: {through} will remove it from swarm {cluster_id}")]
+    result.lines = [detail(t"{node.name if node else name}: {through} will remove it from {say.swarm(cluster_id)}")]
     given_up = services_with_data_on(seen, node_id)
     if given_up and not moves:
-        result.lines.append(f"{name} has the current data of {', '.join(given_up)}, which will be given up")
+        result.lines.append(say.text(t"{name} has the current data of {', '.join(given_up)}, which will be given up"))
     result.lines += [*impact.lines(), *reruns_after_removal(workloads, [node_id])]
     if node and node.state == "ready" and not options.drain:
-        result.lines.append(
-            f"Will not drain {name}: its tasks will stop before they start elsewhere (remove_node_drain is false)"
-        )
+        line = t"Will not drain {name}: its tasks will stop before they start elsewhere (remove_node_drain is false)"
+        result.lines.append(say.text(line))
     if workloads.containers.get(node_id):
         names = ", ".join(workloads.containers[node_id])
         result.lines.append(
@@ -156,8 +156,10 @@ def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
     result.labels = [removal_label(known, play.now) for known in sorted({*hosts, node.hostname if node else ""} - {""})]
     result.handover = plan_handover(play, next(iter(hosts), ""), cluster_id)
     if result.demote and not (hosts and infos.get(hosts[0], HostInfo()).facts.held_state):
-        result.handover.left.append(f"erase the disk of {name}, which may still have the swarm's state and archives")
-    result.pending_intent = f"{_intent(result, infos)} {result.handover.intent}".rstrip()
+        result.handover.left.append(
+            say.text(t"erase the disk of {name}, which may still have the swarm's state and archives")
+        )
+    result.pending_intent = say.text(t"{_intent(result, infos)} {result.handover.intent}").rstrip()
     return result
 
 
@@ -167,7 +169,7 @@ def _only_archives(play: Play, node: Node | None, host: str, cluster_id: str) ->
     if node and node.manager:
         raise Refused(attempted, "it is a manager, which keeps its archives", "Name a worker")
     if not info.facts.held_state:
-        cause = "it is not a host of this run" if host not in play.infos else f"they cannot be listed ({info.why})"
+        cause = t"they cannot be listed ({info.why})" if host in play.infos else "it is not a host of this run"
         raise Refused(attempted, cause, "Name an inventory host that answers")
     handover = plan_handover(play, host, cluster_id)
     verdict = [] if handover.moves else [f"{host} has no archive that can be moved."]
@@ -175,7 +177,7 @@ def _only_archives(play: Play, node: Node | None, host: str, cluster_id: str) ->
 
 
 def _names_of_removed(play: Play, node: Node | None, host: str, cluster_id: str) -> list[str]:
-    """The inventory names that the node has or may have, the most certain one first."""
+    """Return the inventory names that the node has or may have, the most certain one first."""
     if host or not node:
         return [host]
     wanted = play.options_for(RemoveNodeOptions).node
@@ -206,7 +208,7 @@ def finish(play: Play) -> FinishPlan:
 
 
 def _obstacle(play: Play) -> str:
-    """Why the host was not told to leave."""
+    """Return why the host was not told to leave."""
     return play.outcome("labelled", object).cause or play.outcome("demoted", object).cause
 
 
@@ -229,11 +231,11 @@ def report(play: Play) -> Plan:
     name = planned.nodes[0].name if planned.nodes else planned.host
     if not cause:
         state = quorum_line(end)
-        verdict = f"{planned.name} was removed from swarm {planned.cluster_id}."
+        verdict = say.text(t"{planned.name} was removed from {say.swarm(planned.cluster_id)}.")
         if end.quorum and not end.quorum.reasons:
             state = detail(state)
             verdict += f" {quorum_summary(end.quorum)}."
-        return Plan(lines=[detail(f"{name} was removed"), state], verdict=[verdict])
+        return Plan(lines=[detail(t"{name} was removed"), state], verdict=[verdict])
     before = [(node.id, node.role, node.availability) for node in planned.nodes]
     is_restored = any((node.id, node.role, node.availability) in before for node in end.nodes)
     outcome = "It has its previous role and availability" if is_restored else "Fix the cause, and run again to resume"
@@ -259,8 +261,8 @@ def _find_node(infos: HostInfos, wanted: str) -> tuple[str, Node | None]:
             if node.hostname in {wanted, *info.aliases} or node.places & info.aliases
         ]
     if len(found) > 1:
-        names = ", ".join(f"{node.name}, {node.role}, {node.state}" for dummy, node in found)
-        raise Refused(f"remove {wanted}", f"it is the name of {len(found)} nodes: {names}", "Name one by its ID")
+        names = say.join(", ", (say.text(t"{node.name}, {node.role}, {node.state}") for dummy, node in found))
+        raise Refused(f"remove {wanted}", t"it is the name of {len(found)} nodes: {names}", "Name one by its ID")
     return found[0] if found else ("", None)
 
 
@@ -274,7 +276,7 @@ def _require_gone(play: Play, wanted: str) -> None:
     inventory = play.groups.get("all", ())
     unnamed = [node for node in nodes if node.id not in hosts and node.hostname not in inventory]
     if wanted not in play.infos and wanted in inventory and unnamed:
-        cause = f"that host is not in this run, and may be any of these nodes: {names_of(unnamed)}"
+        cause = t"that host is not in this run, and may be any of these nodes: {names_of(unnamed)}"
         raise Refused(attempted, cause, t"Include it in the run, or {_name_by_id(unnamed)}")
     if wanted not in play.infos or wanted not in play.for_host(wanted).members("swarm_managers_group"):
         return
@@ -282,14 +284,13 @@ def _require_gone(play: Play, wanted: str) -> None:
     lost = [node for node in nodes if node.manager and not node.manager.reachable and node.id not in hosts]
     candidates = [node for node in lost if info.is_silent or node.hostname == info.hostname]
     if candidates:
-        cause = f"it matches no node, but may be a lost manager that is still in the quorum: {names_of(candidates)}"
+        cause = t"it matches no node, but may be a lost manager that is still in the quorum: {names_of(candidates)}"
         raise Refused(attempted, cause, t"Nothing was changed. If you mean that, {_name_by_id(candidates)}")
 
 
 def _name_by_id(candidates: t.Sequence[Node]) -> str:
-    return say.text(
-        t"name the node by its ID: {say.options({'remove_node_node': candidates[0].id if len(candidates) == 1 else 'NODE_ID'})}"
-    )
+    node_id = candidates[0].id if len(candidates) == 1 else "NODE_ID"
+    return "name the node by its ID: " + say.options({"remove_node_node": node_id})
 
 
 def _possibly_meant(infos: HostInfos) -> t.Iterator[str]:
@@ -297,10 +298,10 @@ def _possibly_meant(infos: HostInfos) -> t.Iterator[str]:
     answering = {info.node_id for info in infos.values()}
     for swarm in swarms.swarms_of(infos):
         silent = [node for node in swarm.view.nodes if node.id not in answering]
-        if names := ", ".join(node.name for node in silent if node.manager or node.state != "ready"):
-            yield say.warning(f"Nothing was removed. If you meant one of these nodes, give its ID: {names}")
+        if names := say.join(", ", (node.name for node in silent if node.manager or node.state != "ready")):
+            yield say.warning(t"Nothing was removed. If you meant one of these nodes, give its ID: {names}")
         if not swarm.host:
-            yield say.warning(f"The nodes of swarm {swarm.cluster_id} are unknown: {swarm.problem}")
+            yield say.warning(t"The nodes of {say.swarm(swarm.cluster_id)} are unknown: {swarm.problem}")
 
 
 def _swarm_of(infos: HostInfos, host: str) -> swarms.Swarm:
@@ -319,38 +320,38 @@ def _other_manager(infos: HostInfos, leaving: str, cluster_id: str, name: str) -
         return manager
     own_view = infos.get(leaving, HostInfo()).quorum
     if own_view and own_view.managers == 1:
-        remedy = "Add another manager to the inventory, and let it join: ansible-playbook quorate.swarm.bootstrap"
+        remedy = "Add another manager to the inventory, and let it join: " + say.playbook("bootstrap")
     elif own_view:
         remedy = "Include another of its managers in the run"
     else:
-        remedy = f"Restore the quorum first. To see how: {CHECK_HEALTH.command}"
-    cause = f"no other manager of its swarm {cluster_id} has a quorum ({swarms.describe_states(others)})"
-    raise Refused(f"remove {name}", cause, f"Nothing was changed. {remedy}")
+        remedy = say.text(t"Restore the quorum first. To see how: {CHECK_HEALTH.command}")
+    cause = t"no other manager of its swarm {cluster_id} has a quorum ({swarms.describe_states(others)})"
+    raise Refused(f"remove {name}", cause, t"Nothing was changed. {remedy}")
 
 
 def _require_removable(node: Node, view: HostInfo, host: str, *, force: bool) -> None:
-    attempted = f"remove {node.name}"
+    attempted = say.text(t"remove {node.name}")
     if node.manager:
         node_changes.require_quorum_without(attempted, view.nodes, [node])
     if node.state == "ready" and not host and not force:
         cause = "it is ready, but matches no reachable host, so its containers would keep running"
         remedy = (
-            "Add its host to the inventory, or shut the host down and wait a minute. "
-            "To remove it anyway, add -e remove_node_force=true"
+            t"Add its host to the inventory, or shut the host down and wait a minute. "
+            t"To remove it anyway, add {say.options({'remove_node_force': 'true'})}"
         )
         raise Refused(attempted, cause, remedy)
 
 
 def _intent(removal: RemovalPlan, infos: HostInfos) -> str:
-    sentences = [f"{removal.name} will be removed from swarm {removal.cluster_id}."]
+    sentences = [say.text(t"{removal.name} will be removed from {say.swarm(removal.cluster_id)}.")]
     steps = [step for step, nodes in (("drained", removal.drain), ("demoted", removal.demote)) if nodes]
     if steps:
         sentences.append(f"It will be {' and '.join(steps)} first.")
     if removal.host:
-        sentences.append(f"Its host will leave the swarm ({infos[removal.host].why}).")
+        sentences.append(say.text(t"Its host will leave the swarm ({infos[removal.host].why})."))
     else:
         sentences.append("Its host cannot be reached, and will not be changed.")
-    return " ".join(sentences)
+    return say.join(" ", sentences)
 
 
 def expected_applications(play: Play) -> Expected:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Refuse in a plan what the backup at the end of the run would refuse."""
+"""Check in advance that the backup at the end of the run is possible."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import typing as t
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import quorum_health, stop_reasons
 from ....module_utils.errors import Refused
 from ....module_utils.workloads.other_runs import run_in_progress
@@ -32,8 +33,8 @@ def require_possible_backup(play: Play, swarm: Swarm, attempted: str) -> None:
         return
     remedy = "Nothing was changed"
     if options.method == "cold":
-        remedy += ". For a backup that stops nothing, add -e backup_method=hot"
-    raise Refused(attempted, f"the backup afterwards would fail: {problem}", remedy)
+        remedy += ". For a backup that stops nothing, add " + say.options({"backup_method": "hot"})
+    raise Refused(attempted, t"the backup afterwards would fail: {problem}", remedy)
 
 
 def _backup_options(play: Play, host: str, attempted: str) -> dict[str, t.Any]:
@@ -44,12 +45,12 @@ def _backup_options(play: Play, host: str, attempted: str) -> dict[str, t.Any]:
     given = {name: play.settings.read(host, name) for name in specs}
     checked = ArgumentSpecValidator(specs).validate({name: value for name, value in given.items() if value is not None})
     if checked.error_messages:
-        raise Refused(attempted, "; ".join(checked.error_messages), "Nothing was changed")
+        raise Refused(attempted, say.quoted("; ".join(checked.error_messages)), "Nothing was changed")
     return {name.removeprefix("backup_"): value for name, value in checked.validated_parameters.items()}
 
 
 def _problem(play: Play, swarm: Swarm, options: BackupOptions) -> str:
-    """Why the swarm cannot be backed up now; empty if it can."""
+    """Return why the swarm cannot be backed up now; empty if it can."""
     if unknown := [host for host in options.hosts if host not in play.infos]:
         return f"{', '.join(unknown)} is named for it, but is not a manager of this play"
     choice = choose(swarm, play)
@@ -61,4 +62,4 @@ def _problem(play: Play, swarm: Swarm, options: BackupOptions) -> str:
     health = quorum_health(nodes)
     if options.allow_control_plane_outage and health.reachable == health.managers <= 2:
         return ""
-    return "; ".join(reason.message for reason in stop_reasons(nodes, [choice.swarm.view.node_id]))
+    return say.join("; ", (reason.message for reason in stop_reasons(nodes, [choice.swarm.view.node_id])))

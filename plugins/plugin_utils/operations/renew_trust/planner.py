@@ -41,9 +41,8 @@ from .options import RenewTrustOptions
 PLANNER = Planner(settings=["copy"], subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__renew_trust_info"])
 _ATTEMPTED = "renew the root CA, the join tokens and the unlock key"
-_BACK_UP_DATA = (
-    "if you use recovery points, make a new one, because restoring an older one makes the old CA valid again: "
-    "ansible-playbook quorate.swarm.backup_data"
+_BACK_UP_DATA = say.text(
+    t"if you use recovery points, make a new one, because restoring an older one makes the old CA valid again: {say.playbook('backup_data')}"
 )
 #: Seconds by which the certificate of a root CA may be dated before its creation.
 _BACKDATED = 360
@@ -55,9 +54,7 @@ class RenewalPlan(Plan):
     unlock_keys: dict[str, str]  #: the swarms whose unlock key is rotated, in the form of rotate_unlock_key_only
     former: dict[str, str]  #: for each host, the SHA-256 of the root CA that is replaced
     managers: dict[str, raft_keys.RaftKeyStep] = dataclasses.field(default_factory=dict)  #: those of the renewed swarms
-    interrupted: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: the hosts of `steps` that rotate a CA of any age
+    interrupted: list[str] = dataclasses.field(default_factory=list)  #: those of `steps` that ignore the CA's age
     is_confirmed: bool = False  #: for any swarm
 
 
@@ -68,9 +65,7 @@ class RaftKeysPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class CopyListingPlan(Plan):
-    steps: dict[str, list[CopyDestination]] = dataclasses.field(
-        default_factory=dict
-    )  #: the destinations each manager lists
+    steps: dict[str, list[CopyDestination]] = dataclasses.field(default_factory=dict)  #: what each manager lists
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -98,22 +93,23 @@ def plan(play: Play) -> RenewalPlan:
         if raft_keys.is_interrupted(swarm):
             result.interrupted.append(str(swarm.host))
         elif not is_rotating and age < own.options_for(RenewTrustOptions).older_than:
+            kept = say.swarm_label(swarm.cluster_id) + f"its root CA is {age:.1f} days old and will be kept"
             result.lines.append(
-                f"swarm {swarm.cluster_id}: its root CA is {age:.1f} days old and will be kept. "
-                "To renew it anyway, add -e renew_trust_older_than=0"
+                say.text(t"{kept}. To renew it anyway, add {say.options({'renew_trust_older_than': '0'})}")
             )
             continue
         if play.lacks_confirmation(swarm.infos):
             remedy = "Nothing was changed. Renew one swarm at a time, with --limit"
-            raise Refused(_ATTEMPTED, f"it is not confirmed for swarm {swarm.cluster_id}", remedy)
+            raise Refused(_ATTEMPTED, t"it is not confirmed for {say.swarm(swarm.cluster_id)}", remedy)
         if cluster and cluster.spec.external_cas:
-            cause = f"an external CA issues the certificates of swarm {swarm.cluster_id}"
+            cause = t"an external CA issues the certificates of {say.swarm(swarm.cluster_id)}"
             raise Refused(_ATTEMPTED, cause, "Nothing was changed. Rotate the root CA there")
         if raft_keys.has_autolock(swarm):
             _require_rotatable_key(own, swarm)
             result.unlock_keys[swarm.cluster_id] = ""
         require_possible_backup(own, swarm, _ATTEMPTED)
-        renewed.append(f"Swarm {swarm.cluster_id} ({abridged(list(swarm.infos))}) will get {_new_keys(swarm)}.")
+        subject = say.capitalized(say.swarm(swarm.cluster_id))
+        renewed.append(subject + f" ({abridged(swarm.infos)}) will get {_new_keys(swarm)}.")
         result.steps[str(swarm.host)] = swarm.cluster_id
         result.managers.update(raft_keys.raft_key_steps(swarm))
         result.former.update(dict.fromkeys(swarm.infos, root_ca.root_ca_sha256))
@@ -122,7 +118,7 @@ def plan(play: Play) -> RenewalPlan:
         renewed.append("A backup will follow. The old join tokens will be rejected.")
     if result.unlock_keys:
         renewed.append("Older archives will need the old unlock keys, which stay in the escrow.")
-    result.intent = " ".join(renewed)
+    result.intent = say.join(" ", renewed)
     return result
 
 
@@ -145,8 +141,8 @@ def ready(play: Play) -> RaftKeysPlan:
     """Note the raft key of every manager. Fails if one has not reported it, and so has no copy of its key file."""
     managers = play.required("plan", RenewalPlan).managers
     former, problems = raft_keys.current_raft_keys(managers, play.outcomes("prepared", UnlockKeyResult))
-    failures = [f"No key was changed: {'; '.join(problems)}. Fix this, then run again."] if problems else []
-    return RaftKeysPlan(former=former, failures=failures)
+    failure = say.text(t"No key was changed: {say.join('; ', problems)}. Fix this, then run again.")
+    return RaftKeysPlan(former=former, failures=[failure] if problems else [])
 
 
 @PLANNER.phase(required=["__renew_trust_plan", "__renew_trust_ready", "__renew_trust_replaced", "__renew_trust_proofs"])
@@ -160,14 +156,13 @@ def prove_raft_keys(play: Play) -> Plan:
             lines=[detail(f"{', '.join(managers)}: the key file has a new raft key, and the former one is gone")]
         )
     causes = [
-        f"{host}: {made.cause}" for host, made in play.outcomes("replaced", UnlockKeyResult).items() if made.cause
+        f"{host}: " + made.cause for host, made in play.outcomes("replaced", UnlockKeyResult).items() if made.cause
     ]
-    return Plan(
-        failures=[
-            f"The replacement of the raft keys was not verified: {'; '.join([*causes, *problems])}. The root CA and the "
-            "join tokens are unchanged. Fix this, then run again before a manager restarts."
-        ]
+    failure = say.text(
+        t"The replacement of the raft keys was not verified: {say.join('; ', [*causes, *problems])}. The root CA and the "
+        t"join tokens are unchanged. Fix this, then run again before a manager restarts."
     )
+    return Plan(failures=[failure])
 
 
 @PLANNER.phase(required=["__renew_trust_made", "__renew_trust_now"])
@@ -178,27 +173,28 @@ def prove(play: Play) -> Plan:
     swarms = swarms_of(infos)
     for host, problem in strays(infos, swarms).items():
         if problem and host in play.outcomes("made", CaResult):
-            result.failures.append(f"{host}: {problem}. Fix this, then run again.")
+            result.failures.append(say.text(t"{host}: {problem}. Fix this, then run again."))
     for swarm in swarms:
+        label = say.swarm_label(swarm.cluster_id)
+        subject = say.capitalized(say.swarm(swarm.cluster_id))
         problems = say.join("; ", _verification_problems(play.outcomes("made", CaResult), swarm))
         if problems:
-            result.failures.append(say.text(t"swarm {swarm.cluster_id}: {problems}. Fix this, then run again."))
+            result.failures.append(say.text(t"{label}{problems}. Fix this, then run again."))
         elif _was_renewed(play.outcomes("made", CaResult), swarm):
             root_ca = _root_ca(swarm)
             result.lines.append(
                 detail(
-                    f"swarm {swarm.cluster_id}: {', '.join(swarm.infos)} have certificates of the root CA "
-                    f"{root_ca.root_ca_sha256[:16]}… of {root_ca.root_ca_issued}. "
-                    "Both join tokens belong to it, so older ones are refused"
+                    t"{label}{', '.join(swarm.infos)} have certificates of the root CA "
+                    t"{root_ca.root_ca_sha256[:16]}… of {root_ca.root_ca_issued}. Both join tokens belong to it, so older ones are refused"
                 )
             )
-            result.verdict.append(f"Swarm {swarm.cluster_id} has {_new_keys(swarm)}. Every node has a new certificate.")
+            result.verdict.append(say.text(t"{subject} has {_new_keys(swarm)}. Every node has a new certificate."))
             result.verdict.append("  Every manager has a new raft key.")
             result.closing_warnings = [to_do("put the new join tokens into your scripts and host templates.")]
         else:
             kept = f"its root CA of {_root_ca(swarm).root_ca_issued}, its join tokens and its unlock key"
-            result.lines.append(detail(f"swarm {swarm.cluster_id}: nothing was renewed. It keeps {kept}"))
-            result.verdict.append(f"Swarm {swarm.cluster_id} was not renewed. It keeps {kept}.")
+            result.lines.append(detail(t"{label}nothing was renewed. It keeps {kept}"))
+            result.verdict.append(say.text(t"{subject} was not renewed. It keeps {kept}."))
     return result
 
 
@@ -223,7 +219,9 @@ def archives(play: Play) -> ArchivesPlan:
             current, outdated = _classify_archives(play.outcome("listed", BackupInfo, host), _root_ca(swarm))
             up_to_date += current
             for key, paths in outdated.items():
-                result.lines.append(f"archives on {host} with the old keys, opened by {key}: {', '.join(paths)}")
+                result.lines.append(
+                    say.text(t"archives on {host} with the old keys, opened by {key}: {', '.join(paths)}")
+                )
         names = {os.path.basename(archive.path) for archive in up_to_date}
         result.lines += dict.fromkeys(_outdated_copies(play, swarm, names))
         is_backed_up = any(archive.good for archive in up_to_date) and _has_current_copies(play, swarm, names)
@@ -238,7 +236,7 @@ def archives(play: Play) -> ArchivesPlan:
 def _root_ca(swarm: Swarm) -> RootCa:
     cluster = swarm.view.facts.cluster
     if cluster is None or cluster.root_ca_sha256 is None or cluster.root_ca_issued is None:
-        cause = f"the root CA of swarm {swarm.cluster_id} cannot be read"
+        cause = t"the root CA of {say.swarm(swarm.cluster_id)} cannot be read"
         raise Refused(_ATTEMPTED, cause, "Check the swarm with quorate.swarm.health, then run again")
     return RootCa(cluster.id, cluster.root_ca_sha256, cluster.root_ca_issued)
 
@@ -252,31 +250,31 @@ def _require_valid_root_ca(play: Play) -> None:
 
 def _require_all_nodes(infos: HostInfos, swarms: t.Sequence[Swarm]) -> None:
     problems = [problem for swarm in swarms for problem in _unavailable_nodes(swarm)]
-    problems += [f"{host}: {problem}" for host, problem in strays(infos, swarms).items() if problem]
+    problems += [say.text(t"{host}: {problem}") for host, problem in strays(infos, swarms).items() if problem]
     if problems or not swarms:
         raise Refused(
             _ATTEMPTED,
-            "; ".join(problems) or "no host of this play is a manager",
+            say.join("; ", problems) or "no host of this play is a manager",
             "Every node needs a new certificate. Bring missing nodes back or remove them with "
             "quorate.swarm.remove_node, and include all nodes in the play. Nothing was changed",
         )
 
 
 def _unavailable_nodes(swarm: Swarm) -> t.Iterator[str]:
-    """Why nodes cannot get a new certificate, or why it could not be verified."""
+    """Say why nodes cannot get a new certificate, or why it could not be verified."""
     if swarm.problem or not swarm.host:
-        yield f"swarm {swarm.cluster_id}: {swarm.problem}"
+        yield say.text(t"{say.swarm_label(swarm.cluster_id)}{swarm.problem}")
         return
     hosts = hosts_of(swarm.infos, swarm.view.nodes)
     for node in swarm.view.nodes:
         host = hosts.get(node.id, "")
         info = swarm.infos.get(host, HostInfo())
         if host and info.state not in ("manager", "worker"):
-            yield f"{host}: {info.why}"
+            yield f"{host}: " + info.why
         elif not node.is_back:
-            yield f"node {node.name} is {'unreachable' if node.state == 'ready' else node.state}"
+            yield say.text(t"node {node.name} is {'unreachable' if node.state == 'ready' else node.state}")
         elif not host:
-            yield f"node {node.name} is not a host of this play"
+            yield say.text(t"node {node.name} is not a host of this play")
         elif not info.state_directory.node_id:
             yield f"{host}: its certificate cannot be read, which requires root and python3-cryptography"
 
@@ -290,7 +288,7 @@ def _verification_problems(renewals: t.Mapping[str, Outcome[CaResult]], swarm: S
             if info.state_directory.root_ca_sha256 != cluster.root_ca_sha256:
                 yield f"{host} still trusts another root CA"
             elif info.state_directory.problems:
-                yield f"{host}: {info.state_directory.problems[0]}"
+                yield say.text(t"{host}: {info.state_directory.problems[0]}")
     if not cluster or not cluster.join_tokens_name_root_ca:
         yield "its join tokens do not match its root CA"
 
@@ -317,7 +315,8 @@ def _classify_archives(listed: Outcome[BackupInfo], root_ca: RootCa) -> tuple[li
         if manifest.cluster.root_ca_sha256 == root_ca.root_ca_sha256:
             current.append(archive)
         else:
-            outdated.setdefault(manifest.unlock_key_fingerprint or "no key", []).append(archive.path)
+            key = manifest.unlock_key_fingerprint
+            outdated.setdefault(say.key(key) if key else "no key", []).append(archive.path)
     return current, outdated
 
 
@@ -339,7 +338,7 @@ def _outdated_copies(play: Play, swarm: Swarm, up_to_date: t.Container[str]) -> 
         for listing in play.outcome("copies", ArchiveListing, host).items:
             target = listing.loop_item(CopyDestination).target
             if listing.value is None:
-                yield f"{target} may hold copies with the old keys, but could not be listed: {listing.cause}"
+                yield f"{target} may hold copies with the old keys, but could not be listed: " + listing.cause
                 continue
             older = []
             for name in map(os.path.basename, listing.value.archives):

@@ -54,7 +54,7 @@ def current_raft_keys(hosts: t.Iterable[str], outcomes: Outcomes) -> tuple[dict[
     for host in hosts:
         outcome = outcomes.get(host, _NO_RESULT)
         if outcome.value is None:
-            problems.append(f"{host}: {outcome.cause}")
+            problems.append(f"{host}: " + outcome.cause)
         elif outcome.value.key_file.raft_key is None:
             problems.append(f"{host}: its key file has not followed the swarm's last change of keys")
         else:

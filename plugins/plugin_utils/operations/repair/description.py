@@ -17,7 +17,7 @@ from ...swarm.repair.choice import Diagnoses, RepairChoice
 
 
 def newest_archive(play: Play, cluster_id: str) -> Archive | None:
-    """The newest archive of a swarm in the managers' backup directories. Without a cluster ID, that of any swarm."""
+    """Return the newest archive of a swarm in the managers' backup directories. Without a cluster ID, that of any swarm."""
     archives = []
     for host, outcome in play.outcomes("archives", BackupInfo).items():
         if not outcome.value:
@@ -29,28 +29,29 @@ def newest_archive(play: Play, cluster_id: str) -> Archive | None:
 
 
 def remaining_option(host: str, archive: Archive | None) -> str:
-    """The remedy if nothing can be repaired."""
+    """Return the remedy if nothing can be repaired."""
     if archive:
-        return f"Nothing was changed. Restore the backup of {archive.manifest.created}: {archive.command(host)}"
+        return say.text(
+            t"Nothing was changed. Restore the backup of {archive.manifest.created}: {archive.command(host)}"
+        )
     return say.text(
-        t"Nothing was changed, and the managers have no archive. If you have a copy elsewhere, run: "
-        t"{restore_command(host, 'FILE')}. Otherwise you must deploy the stacks again; their volumes stay. "
-        t"Keep a copy of the state directory, run 'docker swarm leave --force' on every node, and create a new swarm: "
-        t"ansible-playbook quorate.swarm.bootstrap"
+        t"Nothing was changed, and the managers have no archive. If you have a copy elsewhere, run: {restore_command(host, 'FILE')}. "
+        t"Otherwise you must deploy the stacks again; their volumes stay. Keep a copy of the state directory, "
+        t"run '{say.command('docker swarm leave --force')}' on every node, and create a new swarm: {say.playbook('bootstrap')}"
     )
 
 
 def damage_lines(diagnoses: Diagnoses) -> t.Iterator[str]:
     for host, found in diagnoses.items():
-        yield from (f"{host}: {damage.message}" for damage in found.damage)
+        yield from (say.text(t"{host}: {damage.message}") for damage in found.damage)
         if found.start_hazard:
-            yield say.warning(f"do not start or restart Docker on {host}: {found.start_hazard}")
+            yield say.warning(t"do not start or restart Docker on {host}: {found.start_hazard}")
 
 
 def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
     for host in (*choice.workers, *choice.members, *filter(None, [choice.alone])):
         found = diagnoses[host]
-        yield from dict.fromkeys(f"{host}: will {damage.repair}" for damage in found.damage)
+        yield from dict.fromkeys(say.text(t"{host}: will {damage.repair}") for damage in found.damage)
         if found.method == "in_place" and host != choice.alone:
             yield f"{host}: its engine will keep running"
         else:
@@ -62,11 +63,9 @@ def action_lines(choice: RepairChoice, diagnoses: Diagnoses) -> t.Iterator[str]:
     if not choice.alone:
         yield detail("No raft log will be edited")
     if not choice.alone and not choice.through:
-        yield (
-            say.warning(
-                "when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
-                "The run will hold such tasks on their nodes where it can, and name those that have moved"
-            )
+        yield say.warning(
+            "when the quorum returns, Swarm may start an unpinned service on another node, with an empty volume. "
+            "The run will hold such tasks on their nodes where it can, and name those that have moved"
         )
 
 
@@ -92,7 +91,7 @@ def address_warnings(play: Play, choice: RepairChoice, diagnoses: Diagnoses) -> 
 
 
 def loss_lines(choice: RepairChoice, diagnoses: Diagnoses, archive: Archive | None) -> t.Iterator[str]:
-    """What the swarm loses if it goes on from one manager's store, and who has more."""
+    """Say what the swarm loses if it goes on from one manager's store, and who has more."""
     found = diagnoses[choice.alone]
     if choice.force:
         for host, other in diagnoses.items():
@@ -102,9 +101,7 @@ def loss_lines(choice: RepairChoice, diagnoses: Diagnoses, archive: Archive | No
                 yield f"{host}: its raft store is usable {extent}{', the most of all' if host == choice.alone else ''}"
     yield from found.loss.summary if found.loss else [] if choice.force else ["No change is lost"]
     if archive and found.log_end and archive.manifest.raft.commit_index > found.log_end.index:
-        yield (
-            say.warning(
-                f"the backup of {archive.manifest.created} has more: it reaches entry "
-                f"{archive.manifest.raft.commit_index}. To use it instead, run: {archive.command(choice.alone)}"
-            )
+        yield say.warning(
+            t"the backup of {archive.manifest.created} has more: it reaches entry "
+            t"{archive.manifest.raft.commit_index}. To use it instead, run: {archive.command(choice.alone)}"
         )

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.results.repair import RepairResult
 from ...framework.planning.host_info import HostInfo
 from ...framework.planning.lines import detail, to_do
@@ -34,7 +35,7 @@ def deletion_reminders(results: t.Mapping[str, RepairResult]) -> list[str]:
 
 def verdict(choice: RepairChoice, swarm: HostInfo, lost_entries: int, *, is_good: bool) -> list[str]:
     """Say which hosts were repaired, what was lost, and how many nodes are back."""
-    sentences = [f"Swarm {choice.cluster_id} was repaired{'' if is_good else ' only in part'}."]
+    sentences = [say.capitalized(say.swarm(choice.cluster_id)) + f" was repaired{'' if is_good else ' only in part'}."]
     if choice.repaired and is_good:
         sentences.append(f"The damage on {', '.join(choice.repaired)} is gone.")
     if choice.returning and is_good:
@@ -43,7 +44,7 @@ def verdict(choice: RepairChoice, swarm: HostInfo, lost_entries: int, *, is_good
         sentences.append(
             f"The raft log has lost its last {'entry' if lost_entries == 1 else f'{lost_entries} entries'}."
         )
-    lines = [" ".join(sentences)]
+    lines = [say.join(" ", sentences)]
     if swarm.quorum:
         ready = sum(node.state == "ready" for node in swarm.nodes)
         lines.append(f"  {ready} of {len(swarm.nodes)} nodes ready, {quorum_summary(swarm.quorum)}")
@@ -58,7 +59,9 @@ def final_check_failures(
         if host not in (*planned.tidy, planned.choice.rescue):  # a host that has left the play cannot skip the task
             continue
         if outcome.value and outcome.value.damage:
-            left = "; ".join(damage.message for damage in outcome.value.damage)
-            yield f"{host} is still damaged: {left}. Do not restart it, and run again."
+            left = say.join("; ", (damage.message for damage in outcome.value.damage))
+            yield say.text(t"{host} is still damaged: {left}. Do not restart it, and run again.")
         elif outcome.cause and not (outcome.unreachable and host in lost_hosts):
-            yield f"Could not check {host} for remaining damage: {outcome.cause}. Do not restart it, and run again."
+            yield say.text(
+                t"Could not check {host} for remaining damage: {outcome.cause}. Do not restart it, and run again."
+            )

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The phases of repairing damaged nodes from their own disks or from each other. The package repair has their parts."""
+"""Plan and report the repair of damaged nodes, from their own disks or from each other."""
 
 from __future__ import annotations
 
@@ -81,15 +81,15 @@ def _remaining_option(play: Play, cluster_id: str, diagnoses: Diagnoses) -> str:
     managers = play.latest("swarm_managers_group")
     silent = _silent_managers(play)
     if unheard := [host for host in silent if host not in _lost_hosts(play)]:
-        return (
-            f"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(unheard)}. Bring them back, "
-            f"and include them in the run. If they are gone for good, add {say.options({'repair_lost_managers': list(silent)})}"
+        return say.text(
+            t"{UNCHANGED}. These managers did not answer, and may have the state: {', '.join(unheard)}. Bring them back, "
+            t"and include them in the run. If they are gone for good, add {say.options({'repair_lost_managers': list(silent)})}"
         )
     answering = sorted(
         (host for host, info in managers.items() if not info.is_silent), key=lambda host: host not in diagnoses
     )
     option = description.remaining_option(next(iter(answering), "HOST"), description.newest_archive(play, cluster_id))
-    return option if diagnoses else f"{CHECK_MOUNT}. {option}"
+    return option if diagnoses else say.text(t"{CHECK_MOUNT}. {option}")
 
 
 def _silent_managers(play: Play) -> list[str]:
@@ -116,7 +116,7 @@ def plan(play: Play) -> RepairPlan:
     result = select(play)
     dummy, diagnoses = selection.damaged_swarm(play.infos, play.outcomes("diagnosis", RepairResult))
     choice = result.choice
-    result.lines += [f"{host}: {info.why}" for host, info in play.infos.items() if info.is_silent]
+    result.lines += [f"{host}: " + info.why for host, info in play.infos.items() if info.is_silent]
     if choice.through:
         second_manager.add_temporary_managers(result, play.infos)
     result.replicates = bool(choice.rescue or choice.rejoin or result.temporary_managers)
@@ -143,11 +143,11 @@ def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> Rep
     """Finish an interrupted repair, if there is a sign of one."""
     choice = result.choice
     if not choice.through and (choice.stays_leaderless or not result.tidy):
-        cause = f"no state is damaged, but no manager has a quorum ({describe_states(play.infos)})"
+        cause = t"no state is damaged, but no manager has a quorum ({describe_states(play.infos)})"
         if any(info.state == "locked" for info in play.infos.values()):
-            raise Refused(ATTEMPTED, cause, "Unlock the managers: ansible-playbook quorate.swarm.unlock")
+            raise Refused(ATTEMPTED, cause, t"Unlock the managers: {say.playbook('unlock')}")
         raise Refused(
-            ATTEMPTED, cause, f"A recovery first starts stopped engines. To see its plan, run: {RECOVER_QUORUM}"
+            ATTEMPTED, cause, t"A recovery first starts stopped engines. To see its plan, run: {RECOVER_QUORUM}"
         )
     if result.tidy or result.temporary_managers or _has_absent_nodes(play, choice, diagnoses):
         result.lines.append("No state is damaged, but not all nodes or services are back")
@@ -158,8 +158,10 @@ def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> Rep
         result.failures.append(f"No damage was found, but these hosts could not be diagnosed: {', '.join(silent)}.")
     elif blank := _blank_hosts(play, choice):
         result.failures.append(
-            f"No damage was found, but these hosts have no swarm state, and their nodes are down: {', '.join(blank)}. "
-            f"{CHECK_MOUNT}. To join them again, run: ansible-playbook quorate.swarm.bring_nodes_back"
+            say.text(
+                t"No damage was found, but these hosts have no swarm state, and their nodes are down: "
+                t"{', '.join(blank)}. {CHECK_MOUNT}. To join them again, run: {say.playbook('bring_nodes_back')}"
+            )
         )
     else:
         hosts = selection.all_diagnoses(play.outcomes("diagnosis", RepairResult))
@@ -195,7 +197,7 @@ def _apply_identity_refusals(result: RepairPlan, answer: WorkerIdentities | None
     if not answer:
         return
     for host, reason in answer.refused.items():
-        result.lines.append(f"{host}: cannot get a new certificate, because {reason}")
+        result.lines.append(say.text(t"{host}: cannot get a new certificate, because {reason}"))
         result.choice.workers.remove(host)
         result.choice.returning.append(host)
 
@@ -240,8 +242,10 @@ def _add_loss(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
     loss = diagnoses[choice.alone].loss
     if loss and loss.drops_committed and not play.options_for(RepairOptions).allow_dropping_committed:
         result.failures.append(
-            f"The damage is in the middle of the raft log of {choice.alone}, so a repair drops the committed changes listed "
-            "above. Nothing was changed. To accept that, add -e repair_allow_dropping_committed=true"
+            say.text(
+                t"The damage is in the middle of the raft log of {choice.alone}, so a repair drops the committed changes listed above. "
+                t"Nothing was changed. To accept that, add {say.options({'repair_allow_dropping_committed': 'true'})}"
+            )
         )
 
 
@@ -253,7 +257,7 @@ def _intent(result: RepairPlan) -> str:
     if choice.stays_leaderless:
         return f"The run will {', '.join(steps) or 'change nothing'}. Too few managers answer for a quorum."
     steps.append("bring the managers and workers of the inventory back")
-    return f"The run will {', '.join(steps)}, and make a backup of swarm {choice.cluster_id}."
+    return say.text(t"The run will {', '.join(steps)}, and make a backup of {say.swarm(choice.cluster_id)}.")
 
 
 def _planned(play: Play) -> RepairPlan:
@@ -264,18 +268,15 @@ def _planned(play: Play) -> RepairPlan:
 def stopped(play: Play) -> Plan:
     """Verify that the other managers have stopped."""
     causes = fencing.stop_failures(_planned(play).stop, play.outcomes("stopped", object))
-    return Plan(failures=[f"Could not stop the engine of {host}: {cause}." for host, cause in causes.items()])
+    return Plan(failures=[say.text(t"Could not stop the engine of {host}: {cause}.") for host, cause in causes.items()])
 
 
 @PLANNER.phase(required=["__repair_plan"], optional=["__swarm_joined"])
 def joined(play: Play) -> Plan:
     """Verify that the second manager of a rescue has joined."""
     causes = {host: joining.join_failure(play, host) for host in t.cast(Rescue, _planned(play).rescue).joining}
-    return Plan(
-        failures=[
-            f"{host} has not joined: {cause}. Do not restart the manager." for host, cause in causes.items() if cause
-        ]
-    )
+    failures = [say.text(t"{host} has not joined: {cause}.") for host, cause in causes.items() if cause]
+    return Plan(failures=[failure + " Do not restart the manager." for failure in failures])
 
 
 @PLANNER.phase(
@@ -293,9 +294,9 @@ def repaired(play: Play) -> Plan:
             if outcome.value:
                 repairs[host] = outcome.value
             elif host in planned.choice.workers:
-                result.lines.append(f"{host}: {outcome.cause}. It will join again if it stays away")
+                result.lines.append(say.text(t"{host}: {outcome.cause}. It will join again if it stays away"))
             elif host in planned.choice.members:
-                result.failures.append(f"{host}: {outcome.cause}.")
+                result.failures.append(say.text(t"{host}: {outcome.cause}."))
     if alone := play.outcome("alone", RepairResult).value:
         repairs[planned.choice.alone] = alone
     for host, repair in repairs.items():
@@ -310,10 +311,10 @@ def repaired(play: Play) -> Plan:
 
 def _missing_majority(play: Play) -> str:
     silent = _silent_managers(play)
-    lost = f" {say.options({'recover_quorum_lost_managers': list(silent)})}" if silent else ""
-    return (
-        "Too few managers answer in this run to form a quorum. Bring the others back. If they are gone for good, "
-        f"make sure that they stay off, and print the plan of a recovery: {RECOVER_QUORUM}{lost}"
+    recover = say.playbook("recover_quorum", {"recover_quorum_lost_managers": silent}) if silent else RECOVER_QUORUM
+    return say.text(
+        t"Too few managers answer in this run to form a quorum. Bring the others back. If they are gone for good, "
+        t"make sure that they stay off, and print the plan of a recovery: {recover}"
     )
 
 

@@ -18,7 +18,7 @@ from ...swarm.repair.diagnosing import diagnoses_in
 
 
 def all_diagnoses(outcomes: t.Mapping[str, Outcome[RepairResult]]) -> Diagnoses:
-    """The diagnoses of the hosts of all swarms. Raises Refused if one has failed, or its answer was lost."""
+    """Return the diagnoses of the hosts of all swarms. Raises Refused if one has failed, or its answer was lost."""
     failed = [say.text(t"{host}: {outcome.cause}") for host, outcome in outcomes.items() if outcome.cause]
     if failed:
         raise Refused("diagnose every host", say.join(". ", failed), UNCHANGED)
@@ -26,7 +26,7 @@ def all_diagnoses(outcomes: t.Mapping[str, Outcome[RepairResult]]) -> Diagnoses:
 
 
 def damaged_swarm(infos: HostInfos, outcomes: t.Mapping[str, Outcome[RepairResult]]) -> tuple[str, Diagnoses]:
-    """The swarm that needs a repair, or else the first one, and the diagnoses of its hosts."""
+    """Return the swarm that needs a repair, or else the first one, and the diagnoses of its hosts."""
     if problem := split_reason(infos):
         raise Refused(ATTEMPTED, problem)
     diagnoses = all_diagnoses(outcomes)
@@ -43,7 +43,7 @@ def damaged_swarm(infos: HostInfos, outcomes: t.Mapping[str, Outcome[RepairResul
 
 
 def best_manager(choice: RepairChoice, diagnoses: Diagnoses) -> str:
-    """A manager that keeps its node ID and has a whole store, if there is one."""
+    """Return a manager that keeps its node ID and has a whole store, if there is one."""
     managers = [host for host, found in diagnoses.items() if found.role == "manager" and host not in choice.rejoin]
     if choice.through and (choice.through in managers or not managers):
         return choice.through

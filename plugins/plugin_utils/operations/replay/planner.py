@@ -32,6 +32,7 @@ from .options import ReplayOptions
 
 PLANNER = Planner(settings=["data"], subject=Subject.of_managers("__swarm_info"))
 _ATTEMPTED = "replay an archive"
+_START = say.options({"replay_start": "true"})
 
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_point"])
@@ -39,11 +40,9 @@ def choose(play: Play) -> RecreationPlan:
     """Choose the manager that gets the archive and creates the objects."""
     chosen = chosen_point(play)
     if not play.shared.swarm_archive and not chosen:
-        raise Refused(
-            _ATTEMPTED,
-            "no archive is named",
-            "Add -e swarm_archive=ARCHIVE. To get the data too, add -e swarm_recovery_point=latest instead",
-        )
+        point = say.options({"swarm_recovery_point": "latest"})
+        remedy = t"Add {say.options({'swarm_archive': 'ARCHIVE'})}. To get the data too, add {point} instead"
+        raise Refused(_ATTEMPTED, "no archive is named", remedy)
     decided = recreation.choose_manager(play, _ATTEMPTED)
     decided.nodes = play.options_for(ReplayOptions).nodes
     if chosen:
@@ -55,7 +54,7 @@ def choose(play: Play) -> RecreationPlan:
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_point", "__swarm_specs"])
 def plan(play: Play) -> RecreationPlan:
-    """Add the data of a recovery point to that choice."""
+    """Choose the manager like choose(), and plan the data of a recovery point."""
     decided = choose(play)
     chosen = chosen_point(play)
     if chosen:
@@ -64,7 +63,7 @@ def plan(play: Play) -> RecreationPlan:
 
 
 def _environments(decided: RecreationPlan, outcome: Outcome[BackupInfo]) -> dict[str, dict[str, str]] | None:
-    """The variables that say where each service has its data, if the point lacks them. Raises Refused."""
+    """Return the variables that say where each service has its data, if the point lacks them. Raises Refused."""
     if not decided.read_specs:
         return None
     archive = outcome.value.archives[0] if outcome.value else None
@@ -87,7 +86,7 @@ def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
     for use in required_uses:
         if use.service in replayed and ".Service.ID" in use.template:
             cause = f"a volume of service {use.service} is named after its ID, which a new service does not have yet"
-            remedy = f"Deploy it yourself afterwards, and restore its data. {_to_leave_out(play, [use.service])}"
+            remedy = t"Deploy it yourself afterwards, and restore its data. {_to_leave_out(play, [use.service])}"
             raise Refused(_ATTEMPTED, cause, remedy)
 
     def is_wanted(services: t.Collection[str]) -> bool:
@@ -143,7 +142,7 @@ def ask(play: Play) -> Preview:
     if data.has_work(play):
         preview.restore_data = not play.check
         preview.verdict = []
-        preview.intent = f"{preview.intent} The data above will be restored first.".strip()
+        preview.intent = say.text(t"{preview.intent} The data above will be restored first.").strip()
     found = recreation.dry_run(play).value
     if found and not preview.intent:
         preview.failures += [*recreation.left_stopped_failures(found), *data.kept(play, "data_checked").problems]
@@ -196,12 +195,12 @@ def _object_lines(objects: t.Sequence[ObjectOutcome]) -> t.Iterator[str]:
 
 
 def _setting_lines(result: BringBackResult, verb: str) -> t.Iterator[str]:
-    """The changed settings of the nodes and the swarm, and the missing nodes."""
+    """Name the changed settings of the nodes and the swarm, and the missing nodes."""
     for node in result.nodes or ():
         if not node.exists:
             yield f"node {node.name} is not in this swarm; name its replacement in replay_nodes"
         elif node.changes:
-            yield f"node {node.name} {verb} the archived {', '.join(node.changes)}"
+            yield say.text(t"node {say.node(node.name)} {verb} the archived {', '.join(node.changes)}")
     if result.settings:
         yield f"the swarm {verb} the archived {', '.join(result.settings)}"
 
@@ -212,14 +211,13 @@ def _intent(found: BringBackResult, *, start: bool) -> str:
     sentences = []
     if new:
         sentences.append(f"Will create {counted(new, 'object')} of the archive in this swarm.")
-        sentences.append(
-            "Services will start." if start else "No service will start, unless you add -e replay_start=true."
-        )
+        held = say.text(t"No service will start, unless you add {_START}.")
+        sentences.append("Services will start." if start else held)
     if released:
         sentences.append(f"Will start {counted(released, 'service')}.")
     if found.settings or any(node.changes for node in found.nodes or ()):
         sentences.append("Will change settings of nodes or of the swarm.")
-    return " ".join([*sentences, *recreation.unfinished_work(found)])
+    return say.join(" ", [*sentences, *recreation.unfinished_work(found)])
 
 
 @PLANNER.phase(
@@ -233,7 +231,7 @@ def report(play: Play) -> Plan:
     summary = Plan() if asked and not asked.missing else _object_report(play, data.held_back)
     if asked and asked.restore_data:
         restored = "Not all data was restored." if data.problems else "The data was restored."
-        summary.verdict = [" ".join([restored, *summary.verdict])]
+        summary.verdict = [say.join(" ", [restored, *summary.verdict])]
     summary.failures += data.problems
     report_older_data(summary, data.older)
     data.report_kept(summary)
@@ -253,7 +251,7 @@ def _object_report(play: Play, held_back: t.Container[str]) -> Plan:
     summary.verdict = [recreation.verdict(result)]
     if any(entry.held for entry in result.objects) and not play.options_for(ReplayOptions).start:
         summary.closing_warnings.append(
-            to_do("start the services once their data is in place: run the same command, and add -e replay_start=true")
+            to_do(t"start the services once their data is in place: run the same command, and add {_START}")
         )
     if outcome.cause:
         stuck = [entry for entry in result.objects if entry.cannot_run]

@@ -20,10 +20,7 @@ from ...framework.planning.machines import machine_of
 from ...framework.planning.plan import Play
 from ...stores.points.point.manifest import PointNode
 from ...stores.points.restore.lost_swarm import chosen_point
-from .model import (
-    ArchiveComparison,
-    RestorePlan,
-)
+from .model import ArchiveComparison, RestorePlan
 from .options import RestoreOptions
 
 _ALL = "all"
@@ -89,16 +86,16 @@ class Admission:
             nodes[standings[node.id]].append(node)
         lines = []
         if replaced := nodes[Standing.REPLACED]:
-            lines.append(detail(f"Will refuse the former certificates of the replaced nodes {_listed(replaced)}"))
+            lines.append(detail(t"Will refuse the former certificates of the replaced nodes {_listed(replaced)}"))
         lines += self._unlisted_lines(nodes[Standing.UNLISTED])
         for node in nodes[Standing.DOUBTFUL]:
             hosts = [host for host, role in self._unidentified().items() if role == node.role]
             mapping = {**self._options.nodes, self._name(node): "none"}
             lines.append(
                 say.warning(
-                    f"Will admit the {node.role} {_listed([node])}. No host of the inventory has its name or address, but it "
-                    f"may be {abridged(hosts)}, which this run could not inspect. To remove it, add "
-                    f"{say.options({'restore_nodes': mapping})}"
+                    t"Will admit the {node.role} {_listed([node])}. No host of the inventory has its name or address, but it "
+                    t"may be {abridged(hosts)}, which this run could not inspect. To remove it, add "
+                    t"{say.options({'restore_nodes': mapping})}"
                 )
             )
         return [*lines, *self._removal_lines(nodes[Standing.REMOVED])]
@@ -107,17 +104,15 @@ class Admission:
         if not nodes:
             return []
         if self._lists_workers():
-            return [f"Will admit these nodes, as restore_keep_nodes says: {_listed(nodes)}"]
+            return [say.text(t"Will admit these nodes, as restore_keep_nodes says: {_listed(nodes)}")]
         free = {host: info for host, info in self._infos().items() if info.state == "inactive"}
         replaced = {node_id for node_ids in self.successors.values() for node_id in node_ids}
         replaced.update(node.id for node in nodes if any(self._resembles(*host, node) for host in free.items()))
         admitted = [node for node in nodes if node.id not in replaced]
         if not admitted:
             return []
-        return [
-            "The inventory lists no workers of this swarm, so these nodes will be admitted, even if they were removed after "
-            f"the backup: {_listed(admitted)}"
-        ]
+        outcome = t"these nodes will be admitted, even if they were removed after the backup: {_listed(admitted)}"
+        return [say.text(t"The inventory lists no workers of this swarm, so " + outcome)]
 
     def _removal_lines(self, nodes: t.Sequence[StoredNode]) -> list[str]:
         if not nodes:
@@ -127,8 +122,8 @@ class Admission:
             data = f"Its data will stay on its disk, outside the swarm: {', '.join(node.data)}"
             lines.append(
                 say.warning(
-                    f"Will remove the {node.role} {_listed([node])}, which the inventory lacks. "
-                    f"{data if node.data else 'No service has local data there'}"
+                    t"Will remove the {node.role} {_listed([node])}, which the inventory lacks. "
+                    t"{data if node.data else 'No service has local data there'}"
                 )
             )
         names = ",".join([*self._typed(), *map(self._name, nodes)])
@@ -170,7 +165,7 @@ class Admission:
         return any(info.cluster_id in ("", self.checked.cluster_id) for info in workers)
 
     def _unidentified(self) -> dict[str, str]:
-        """The role of each host whose node ID is unknown, and that resembles no node."""
+        """Return the role of each host whose node ID is unknown, and that resembles no node."""
         managers = self.play.latest("swarm_managers_group")
         return {
             host: "manager" if host in managers else "worker"
@@ -186,11 +181,11 @@ class Admission:
         return _short(node.hostname) in names or node.address in machine_of(info).addresses
 
     def _host_of(self, node: StoredNode) -> str:
-        """The inventory name that a node had at the backup; empty if that is unknown."""
+        """Return the inventory name that a node had at the backup; empty if that is unknown."""
         return next((known.host for known in self.point_nodes if known.id == node.id), "")
 
     def _name(self, node: StoredNode) -> str:
-        """How an option names a node: by its host name, unless another node has that too."""
+        """Return the name of a node in an option: its host name, unless another node has that too."""
         namesakes = [other for other in self.checked.nodes if other.hostname.lower() == node.hostname.lower()]
         return node.hostname if node.hostname and len(namesakes) == 1 else node.id
 
@@ -205,7 +200,7 @@ def _short(name: str) -> str:
 
 
 def _listed(nodes: t.Iterable[StoredNode]) -> str:
-    return ", ".join(f"{node.hostname or node.id} ({node.address or 'no address'})" for node in nodes)
+    return say.join(", ", (say.node(node.hostname or node.id) + f" ({node.address or 'no address'})" for node in nodes))
 
 
 def add_admission(restore: RestorePlan, play: Play, comparison: ArchiveComparison, checked: RestoreResult) -> None:

@@ -124,7 +124,7 @@ class RestoreChecks:
 
     def _not_fenced(self, swarm: ArchivedSwarm, fence: fencing.Fence) -> Refused:
         cause = "another manager may be alive, which would cause a split brain and lose writes. Nothing was changed"
-        return Refused(f"restore swarm {swarm.cluster_id}", t"{cause}.\n{fence.refusal(self.play, _LOST)}")
+        return Refused(t"restore {say.swarm(swarm.cluster_id)}", t"{cause}.\n{fence.refusal(self.play, _LOST)}")
 
 
 def _trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResult) -> list[str]:
@@ -144,7 +144,7 @@ def _trust_warnings(play: Play, manifest: Manifest | None, restored: RestoreResu
     else:
         return []
     remedy = _renewal(play, manifest)
-    return [say.warning(f"the archive brings back {revoked}. Whoever has {means} can join, so {remedy}")]
+    return [say.warning(t"the archive brings back {revoked}. Whoever has {means} can join, so {remedy}")]
 
 
 def _worker_restarts(checked: RestoreResult, workers: HostInfos) -> list[str]:
@@ -159,20 +159,21 @@ def _token_lines(play: Play) -> list[str]:
     """Announce the new join tokens."""
     if not play.options_for(RestoreOptions).rotate_join_tokens:
         return []
-    return ["Will replace both join tokens. To keep the archived ones, add -e restore_rotate_join_tokens=false"]
+    keep = say.options({"restore_rotate_join_tokens": "false"})
+    return ["Will replace both join tokens. To keep the archived ones, add " + keep]
 
 
 def _trust_notice(play: Play, manifest: Manifest | None) -> str:
     """Mention the archived credentials that stay valid, where nothing shows whether they were revoked."""
     kept = "root CA stays" if play.options_for(RestoreOptions).rotate_join_tokens else "root CA and join tokens stay"
-    return f"The archived {kept} valid. If a key or a manager may be compromised, {_renewal(play, manifest)}"
+    return say.text(t"The archived {kept} valid. If a key or a manager may be compromised, {_renewal(play, manifest)}")
 
 
 def _renewal(play: Play, manifest: Manifest | None) -> str:
     """Say how to rotate the root CA and the join tokens. That also rotates an unlock key, which needs an escrow."""
     needs_escrow = manifest is not None and manifest.autolock and not play.has_escrow
     first = "set up an escrow (swarm_escrow_file), and " if needs_escrow else ""
-    return f"{first}run after the restore: ansible-playbook quorate.swarm.renew_trust -e renew_trust_older_than=0"
+    return f"{first}run after the restore: " + say.playbook("renew_trust", {"renew_trust_older_than": "0"})
 
 
 def _intent(restoration: Restoration, checked: RestoreResult, host_state: str, now: float) -> str:
@@ -182,9 +183,8 @@ def _intent(restoration: Restoration, checked: RestoreResult, host_state: str, n
     when = f"at {created}{_age(created, now)}" if created else "when the archive was made"
     if checked.point:
         when = f"at raft log entry {checked.point.index} (restore_at: {options.at})"
-    steps = [
-        f"The restore will make {restoration.host} the first manager of swarm {checked.cluster_id} as it was {when}"
-    ]
+    swarm = say.swarm(checked.cluster_id)
+    steps = [say.text(t"The restore will make {restoration.host} the first manager of {swarm} as it was {when}")]
     if host_state != "inactive":
         steps.append("set its present swarm state aside")
     if checked.moved_from:
@@ -192,7 +192,7 @@ def _intent(restoration: Restoration, checked: RestoreResult, host_state: str, n
     if not options.join:
         steps.append("join no further host")
     *first, last = steps
-    return f"{', '.join(first)}, and {last}." if first else f"{last}."
+    return say.text(t"{say.join(', ', first)}, and {last}.") if first else say.text(t"{last}.")
 
 
 def _age(created: str, now: float) -> str:

@@ -70,8 +70,8 @@ def compare_with_hosts(play: Play, restoration: Restoration) -> ArchiveCompariso
 
 def _archive_line(play: Play, name: str, cluster_id: str) -> str:
     """Name the archive. If the run has chosen it, an earlier line has named it or its recovery point."""
-    line = f"Archive {name} of swarm {cluster_id}"
-    return with_brief(line, f"Archive: {name}") if name == play.shared.swarm_archive else detail(line)
+    line = t"Archive {name} of {say.swarm(cluster_id)}"
+    return with_brief(line, "Archive: " + say.literal(name)) if name == play.shared.swarm_archive else detail(line)
 
 
 def _refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfos) -> None:
@@ -80,14 +80,12 @@ def _refuse_own_swarm(restoration: Restoration, cluster_id: str, infos: HostInfo
     info = infos[host]
     if other_swarm.is_alone(info) and info.cluster_id != cluster_id and not restoration.options.allow_other_cluster:
         remedy = (
-            f"{other_swarm.way_out(host, info)}. Then run this again. To set its state aside instead, add "
-            "-e restore_allow_other_cluster=true -e restore_replace_state=true"
+            t"{other_swarm.way_out(host, info)}. Then run this again. To set its state aside instead, "
+            t"add {say.options({'restore_allow_other_cluster': 'true', 'restore_replace_state': 'true'})}"
         )
         if _is_running(cluster_id, infos):
-            remedy = (
-                f"Swarm {cluster_id} is running on other hosts. Check restore_host, and which backup you have named"
-            )
-        raise Refused(f"restore swarm {cluster_id}", other_swarm.describe(host, info), remedy)
+            remedy = t"{say.capitalized(say.swarm(cluster_id))} is running on other hosts. Check restore_host, and which backup you have named"
+        raise Refused(t"restore {say.swarm(cluster_id)}", other_swarm.describe(host, info), remedy)
 
 
 def _check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> list[str]:
@@ -105,17 +103,17 @@ def _check_earlier_swarms(host: str, chosen: ChosenPoint, infos: HostInfos) -> l
         cluster_id = swarm.newest.cluster_id
         if _is_running(cluster_id, infos):
             continue
-        choice = f"{say.options({'swarm_archive_cluster_id': cluster_id})} (newest point {swarm.newest})"
-        lines.append(say.warning(f"The repository also has an earlier swarm. If you mean that one, add {choice}"))
+        choice = say.text(t"{say.options({'swarm_archive_cluster_id': cluster_id})} (newest point {swarm.newest})")
+        lines.append(say.warning(t"The repository also has an earlier swarm. If you mean that one, add {choice}"))
         if any(node.host == host or node.hostname == info.hostname for node in swarm.nodes):
             former.append(choice)
     if former:
         raise Refused(
             "choose the swarm to restore",
-            f"{other_swarm.describe(host, info)}, and the repository also has an earlier swarm with a host of that name",
-            f"To keep the running swarm, add {say.options({'swarm_archive_cluster_id': info.cluster_id})} (newest point "
-            f"{chosen.points[0]}). To restore the earlier swarm, {host} must leave its own. "
-            f"{other_swarm.way_out(host, info)}. Then run this again with {' or '.join(former)}",
+            t"{other_swarm.describe(host, info)}, and the repository also has an earlier swarm with a host of that name",
+            t"To keep the running swarm, add {say.options({'swarm_archive_cluster_id': info.cluster_id})} (newest point "
+            t"{chosen.points[0]}). To restore the earlier swarm, {host} must leave its own. "
+            t"{other_swarm.way_out(host, info)}. Then run this again with {say.join(' or ', former)}",
         )
     return lines
 
@@ -126,16 +124,18 @@ def _ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> l
     The name of an archive does not show whether the host was in that swarm, so the host is not told to leave its own.
     """
     choices = [
-        f"{say.options({'swarm_archive_cluster_id': cluster_id})} (newest archive {name})"
+        say.text(t"{say.options({'swarm_archive_cluster_id': cluster_id})} (newest archive {name})")
         for cluster_id, name in fetched.earlier_swarms.items()
         if not _is_running(cluster_id, infos)
     ]
     if not choices or not _runs_unrestored(infos[host], fetched.cluster_id):
         return []
     return [
-        f"{other_swarm.describe(host, infos[host])}, and there are also archives of an earlier swarm. "
-        f"To keep the running swarm, add {say.options({'swarm_archive_cluster_id': fetched.cluster_id})} (newest archive "
-        f"{fetched.name}). To restore the earlier swarm, add {' or '.join(choices)}."
+        say.text(
+            t"{other_swarm.describe(host, infos[host])}, and there are also archives of an earlier swarm. "
+            t"To keep the running swarm, add {say.options({'swarm_archive_cluster_id': fetched.cluster_id})} (newest archive "
+            t"{fetched.name}). To restore the earlier swarm, add {say.join(' or ', choices)}."
+        )
     ]
 
 
@@ -175,10 +175,10 @@ def _add_host_state(
     comparison.check_point = comparison.preview and info.state == "manager" and bool(options.at)
     if comparison.unlock and needs_confirmation:  # the checks that follow depend on its state once it is unlocked
         comparison.lines.append(f"Will unlock {host}, if a key matches")
-        comparison.intent = (
-            f"{host} is a locked manager of this swarm, and will be unlocked. Its state will be kept, unless it has no "
-            "quorum and equals the archive. Then the run will bring the other nodes back, and may rotate the unlock key. "
-            "For the full plan, first run: ansible-playbook quorate.swarm.unlock"
+        comparison.intent = say.text(
+            t"{host} is a locked manager of this swarm, and will be unlocked. Its state will be kept, "
+            t"unless it has no quorum and equals the archive. Then the run will bring the other nodes back, "
+            t"and may rotate the unlock key. For the full plan, first run: {say.playbook('unlock')}"
         )
 
 
@@ -199,13 +199,13 @@ def _repetition_warnings(restoration: Restoration, manifest: Manifest, info: Hos
 def _kept_state_line(host: str, origin: StateOrigin | None) -> str:
     """Say why the host keeps its state. `origin` is given if that was restored from the requested archive."""
     if origin:
-        return (
-            f"The swarm state on {host} was already restored from this archive at {origin.restored}. "
-            "Changes since then will be kept, unless you add -e restore_replace_state=true"
+        return say.text(
+            t"The swarm state on {host} was already restored from this archive at {origin.restored}. "
+            t"Changes since then will be kept, unless you add {say.options({'restore_replace_state': 'true'})}"
         )
-    return (
-        f"{host} already runs this swarm, so the archive will NOT be applied. To replace the current state with it, "
-        "add -e restore_replace_state=true"
+    return say.text(
+        t"{host} already runs this swarm, so the archive will NOT be applied. "
+        t"To replace the current state with it, add {say.options({'restore_replace_state': 'true'})}"
     )
 
 
@@ -216,15 +216,15 @@ def _address_failures(host: str, info: HostInfo, inventory_address: str) -> list
         return []
     return [
         say.text(
-            t"{host} runs this swarm with the raft address {address}, which does not lead to it. To keep its state, "
-            t"first run: ansible-playbook quorate.swarm.move_manager {say.options({'move_manager_hosts': host})}. "
-            t"To replace its state, add -e restore_replace_state=true"
+            t"{host} runs this swarm with the raft address {address}, which does not lead to it. "
+            t"To keep its state, first run: {say.playbook('move_manager', {'move_manager_hosts': host})}. "
+            t"To replace its state, add {say.options({'restore_replace_state': 'true'})}"
         )
     ]
 
 
 def _lost_nodes(infos: HostInfos, manifest: Manifest, successors: t.Mapping[str, list[str]]) -> list[str]:
-    """The archived nodes whose ID no host has, and whose successor or host of the same name is in no swarm."""
+    """Return the archived nodes whose ID no host has, and whose successor or host of the same name is in no swarm."""
     fresh = {host: info for host, info in infos.items() if info.state == "inactive"}
     names = {info.hostname for info in fresh.values()}
     replaced = {node_id for host in fresh for node_id in successors.get(host, ())}

@@ -15,9 +15,7 @@ from ...framework.planning.host_info import HostInfos
 from ...stores.points.point.manifest import Point
 from ...stores.points.results import ChosenPoint
 from ...swarm.nodes.engine_changes import EngineChange, engine_warnings, presumed_setup
-from .model import (
-    ArchiveComparison,
-)
+from .model import ArchiveComparison
 
 
 def _engine_changes(

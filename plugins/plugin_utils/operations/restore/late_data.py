@@ -14,6 +14,7 @@ import glob
 import posixpath
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.data.store.restore_steps import ImageStep, SnapshotStep, VolumeStep
 from ....module_utils.engine.services.storage import TEMPLATE, LocalData, bound_path, is_system_path, paths_overlap
 from ....module_utils.errors import Refused
@@ -136,7 +137,7 @@ class LateData:
         )
 
     def outcome(self, play: Play, hosts: t.Mapping[str, HostSteps], deployed: DeploymentsPlan) -> HostReports:
-        """What the hosts have restored. A release that has failed is repeated for all services afterwards."""
+        """Report what the hosts have restored. A release that has failed is repeated for all services afterwards."""
         reports = HostReports()
         for host, steps in self.steps.items():
             outcome = play.outcome("data_arrived", ArrivalResult, host)
@@ -153,12 +154,14 @@ class LateData:
                         reports.lines.append(f"Started with their data: {', '.join(result.released)}")
                 elif step.snapshots:
                     cause = (item or outcome).cause or "the host did not answer"
-                    reports.problems.append(f"{host}: {step.label} was not restored: {cause}.")
+                    reports.problems.append(say.text(t"{host}: {step.label} was not restored: {cause}."))
         deployed.add_outcome(reports, play, hosts)
         if reports.problems:
             reports.problems.append(
-                "Services without their data stay parked, and volumes that await it cannot be mounted. Run the same "
-                f"command again: what was restored stays. To give up the missing data: {CANCEL}"
+                say.text(
+                    t"Services without their data stay parked, and volumes that await it cannot be mounted. Run the same "
+                    t"command again: what was restored stays. To give up the missing data: {CANCEL}"
+                )
             )
         return reports
 
@@ -173,12 +176,12 @@ def _users(snapshot: SnapshotStep, steps: HostSteps) -> set[str]:
 
 
 def needed_registries(point: Point) -> set[str]:
-    """The services of the swarm from which others must pull an image that the point lacks."""
+    """Return the services of the swarm from which others must pull an image that the point lacks."""
     return {image_outlook(point, name).provider for name in point.image_origins} - {""}
 
 
 def first_services(given: t.Iterable[str], point: Point) -> list[str]:
-    """The names that restore_first means, in its order. Raises Refused."""
+    """Return the names that restore_first means, in its order. Raises Refused."""
     names = []
     for entry in given:
         kind, dummy, pattern = entry.rpartition("/")

@@ -36,7 +36,7 @@ from ...stores.points.sources.swarm_data import SwarmData
 
 @dataclasses.dataclass(kw_only=True)
 class DeploymentsPlan(Plan):
-    """Its steps are the downloads that each host moves into place once these services have stopped."""
+    """The services to stop and start. The steps are the downloads that each host moves into place in between."""
 
     steps: dict[str, list[SnapshotStep]] = dataclasses.field(default_factory=dict)
     point: str = ""
@@ -53,20 +53,20 @@ class DeploymentsPlan(Plan):
         reports.lines += self.strays
         stopped = play.outcome("late_stopped", DataServicesResult)
         if self.services and stopped.value is None:
-            reports.problems.append(f"{stopped.cause or 'The manager did not answer'}.")
+            reports.problems.append(say.text(t"{stopped.cause or 'The manager did not answer'}."))
             return
         for host in self.steps:
             moved = play.outcome("late_moved", DataRestoreResult, host)
             if moved.value:
                 add_result(reports, host, hosts[host], moved.value, is_done=True)
             else:
-                reports.problems.append(f"{host}: {moved.cause or 'the host did not answer'}.")
+                reports.problems.append(say.text(t"{host}: {moved.cause or 'the host did not answer'}."))
         started = play.outcome("late_started", DataServicesResult)
         if started.value:
             reports.lines.append(f"Started again on the restored data: {', '.join(started.value.services)}")
         elif not started.skipped:
             cause = started.cause or "The manager did not answer"
-            reports.problems.append(f"{cause}. To end the restore of these services, run: {CANCEL}")
+            reports.problems.append(say.text(t"{cause}. To end the restore of these services, run: {CANCEL}"))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -174,14 +174,14 @@ class _Deployments:
                 planned.steps[placed.host].append(placed.step)
             planned.strays += [
                 say.warning(
-                    f"{task} ran on {node} without its data. What it wrote stays in {placed.copy.data} on that node"
+                    t"{task} ran on {say.node(node)} without its data. What it wrote stays in {placed.copy.data} on that node"
                 )
                 for task, node in self._strayed_tasks(placed)
             ]
         return planned
 
     def left_stopped(self, point_ids: t.Container[str], held_back: t.Container[str]) -> list[ServiceStep]:
-        """The services that an earlier run has stopped for one of these points, and whose data is all in place.
+        """Return the services that an earlier run has stopped for one of these points, and whose data is all in place.
 
         Those of restore_data, whose label has its choice of copies, are left to it: their data may be half replaced.
         """
@@ -203,7 +203,7 @@ class _Deployments:
         return any(self._strayed_tasks(placed))
 
     def _strayed_tasks(self, placed: _PlacedCopy) -> t.Iterator[tuple[str, str]]:
-        """The name and the node of each task that should use a copy, but runs on another node."""
+        """Yield the name and the node of each task that should use a copy, but runs on another node."""
         for use in placed.copy.uses:
             service = self._swarm.services.get(use.service)
             for replica in service.facts.replicas if service else ():

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the phases of a restore decide."""
+"""The plans that the phases of a restore return."""
 
 from __future__ import annotations
 
@@ -112,9 +112,7 @@ class RestorePlan(Plan):
     other_keys: list[str] = dataclasses.field(default_factory=list)
     trust: list[str] = dataclasses.field(default_factory=list)  #: warnings of revoked credentials, for the report
     removed_nodes: dict[str, str] = dataclasses.field(default_factory=dict)  #: the names of those to remove, by ID
-    replaced_nodes: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: IDs of those that only lose their certificate
+    replaced_nodes: list[str] = dataclasses.field(default_factory=list)  #: IDs of those that only lose certificates
     newer_archive: str = ""  #: the warning of an archive that is newer than the recovery point, for the report
 
 

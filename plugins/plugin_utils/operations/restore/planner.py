@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The phases of restoring a lost swarm from an archive. The other files of this folder have their parts."""
+"""Plan and report the restore of a lost swarm from an archive. The other files of this folder have the parts."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from ....module_utils import say
 from ....module_utils.archive.choice import ELSE_ANY
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged
+from ....module_utils.message import without_remedy
 from ....module_utils.parsing.lists import parse_list
 from ....module_utils.parsing.times import is_relative
 from ....module_utils.results.backup_info import BackupInfo
@@ -41,10 +42,7 @@ from ...swarm.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from . import replacements
 from .admission import add_admission
 from .checks import RestoreChecks
-from .comparison import (
-    compare_with_hosts,
-    differences,
-)
+from .comparison import compare_with_hosts, differences
 from .late_data import LateData, first_services, needed_registries
 from .late_deployments import DeploymentsPlan, plan_deployments
 from .model import (
@@ -78,7 +76,7 @@ def _subject(play: Play) -> list[str]:
 
 
 PLANNER = Planner(settings=["data"], subject=Subject(_subject, ["__restore_info"]))
-_SET_HOST = "To choose the first manager, add -e restore_host=HOST"
+_SET_HOST = "To choose the first manager, add " + say.options({"restore_host": "HOST"})
 
 
 @PLANNER.phase()
@@ -170,7 +168,7 @@ def _archived_host(play: Play, chosen: ChosenPoint | None) -> str:
     if archive is None or archive.manifest is None:
         cause = "no host is named"
         if archive and archive.problem:
-            cause += f", and the archive does not name its manager ({archive.problem.partition('. ')[0].rstrip('.')})"
+            cause += say.text(t", and the archive does not name its manager ({without_remedy(archive.problem)})")
         raise Refused("restore a swarm", cause, _SET_HOST)
     manifest = archive.manifest
     return replacements.first_manager(play, replacements.nodes_of(manifest), manifest.cluster.id, manifest.node.id)
@@ -184,7 +182,7 @@ def _reader(play: Play) -> str:
     host = _named_host(play) or next(iter(answering), "")
     if not host:
         remedy = "Set up a host for each manager, with Docker Engine but in no swarm"
-        raise Refused("restore a swarm", f"no host answers ({describe_states(play.infos)})", remedy)
+        raise Refused("restore a swarm", t"no host answers ({describe_states(play.infos)})", remedy)
     _require_usable(play, host)
     return host
 
@@ -193,15 +191,15 @@ def _require_usable(play: Play, host: str) -> None:
     """Raise Refused unless a host of the play has answered."""
     if host not in play.infos or host in play.delegates:
         hosts = [name for name in play.infos if name not in play.delegates]
-        remedy = f"{_SET_HOST}. Or add {host} to the play's 'hosts'" if host in play.delegates else _SET_HOST
+        remedy = say.text(t"{_SET_HOST}. Or add {host} to the play's 'hosts'") if host in play.delegates else _SET_HOST
         cause = f"{host} is not a manager or worker of this run, which has {abridged(hosts, 20)}"
         raise Refused("restore a swarm", cause, remedy)
     if play.infos[host].is_silent:
-        raise Refused("restore a swarm", f"{host}: {play.infos[host].why}", _SET_HOST)
+        raise Refused("restore a swarm", t"{host}: {play.infos[host].why}", _SET_HOST)
 
 
 def _lost_swarms(play: Play) -> list[str]:
-    """The swarms that "latest" may refer to: that of restore_host, else those of other hosts that have no quorum."""
+    """Return the swarms that "latest" may refer to: that of restore_host, else those of other hosts that have no quorum."""
     info = play.infos.get(_named_host(play), HostInfo())
     own = info.cluster_id
     if own and not play.options_for(RestoreOptions).allow_other_cluster:
@@ -258,7 +256,7 @@ def plan(play: Play) -> RestorePlan:
     if restore.rotate and (refusal := play.escrow_refusal):
         restore.rotate = {}
         restore.lines.append(
-            f"Will not rotate the unlock key, because swarm_escrow_file would not keep the new one: {refusal.cause}"
+            "Will not rotate the unlock key, because swarm_escrow_file would not keep the new one: " + refusal.cause
         )
     guarded_mounts: dict[str, bool] | None = {} if comparison.verify else None
     if comparison.verify:
@@ -288,7 +286,7 @@ def plan(play: Play) -> RestorePlan:
     if restore.rotate and not restore.failures:
         restore.lines.append(_rotation_line(applies_archive=comparison.verify))
     if restore.pinned and play.command:  # a choice of content confirms this plan
-        play.command += f" {say.options(restore.pinned)}"
+        play.command = " ".join([play.command, say.options(restore.pinned)])
     restore.check_point = restore.tidy and bool(restoration.options.at)
     first = play.required("begin", RestoreRequest).first
     chosen = chosen_point(play)
@@ -311,24 +309,23 @@ def plan(play: Play) -> RestorePlan:
 def _add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) -> None:
     """Describe the steps that remain for a swarm that already runs on the host."""
     restore.lines += changes
-    restore.intent = (
-        f"The run will keep the state of {host}, and complete the restore of swarm {restore.cluster_id}: remove "
-        "the leftovers of an interrupted run, bring missing nodes back, and start the services that it has parked or stopped. "
-        f"{MAY_RESTART}"
+    restore.intent = say.text(
+        t"The run will keep the state of {host}, and complete the restore of {say.swarm(restore.cluster_id)}: remove the leftovers "
+        t"of an interrupted run, bring missing nodes back, and start the services that it has parked or stopped. {MAY_RESTART}"
     )
 
 
 def _rotation_line(*, applies_archive: bool) -> str:
     """Announce the rotation with which the run ends."""
     condition = "" if applies_archive else " if it is still that of the archive"
-    return (
-        f"Will rotate the unlock key{condition}, so you must save the escrow again. "
-        "To keep the key, add -e restore_rotate_unlock_key=false"
+    return say.text(
+        t"Will rotate the unlock key{condition}, so you must save the escrow again. "
+        t"To keep the key, add {say.options({'restore_rotate_unlock_key': 'false'})}"
     )
 
 
 def _other_keys(play: Play) -> list[str]:
-    """Fingerprints of unlock keys that an earlier run may have restored, although the manifest does not name them."""
+    """Return the fingerprints of unlock keys that an earlier run may have restored, although the manifest does not name them."""
     found = play.outcome("store", BackupInfo).value
     if found is None or not found.archives:
         return []
@@ -362,7 +359,7 @@ def _add_data(restore: RestorePlan, play: Play, data: DataPlan, late: LateData) 
         if not play.required("compare", ArchiveComparison).verify:
             restore.lines.append("Services that ran in the archive and have exited since may be restarted")
         when = "too, and each service will start when its data is there" if late.steps else "first"
-        restore.intent = f"{restore.intent} The data of the recovery point will be restored {when}.".strip()
+        restore.intent = say.text(t"{restore.intent} The data of the recovery point will be restored {when}.").strip()
     if data.hosts and not restore.restore and not play.check:
         restore.late.resume(restore.through)
 
@@ -406,7 +403,7 @@ def data_arrived(play: Play) -> DataRestored:
 
 @PLANNER.phase(required=["__restore_begin", "__restore_differences"])
 def resume(play: Play) -> Plan:
-    """Refuse to take a running swarm for the result of an earlier run, unless it has the objects of restore_at."""
+    """Check that the running swarm has the objects of restore_at, and so may be the result of an earlier run. Raises Refused."""
     host = play.required("begin", RestoreRequest).host
     at = play.options_for(RestoreOptions).at
     different = differences(play.required("differences", HistoryResult))
@@ -414,7 +411,8 @@ def resume(play: Play) -> Plan:
         raise Refused(
             f"restore the swarm to '{at}'",
             f"{host} already runs this swarm, which differs from that point in: {', '.join(different)}",
-            "To only bring the other nodes back, leave out restore_at. To replace its state, add -e restore_replace_state=true",
+            t"To only bring the other nodes back, leave out restore_at. "
+            t"To replace its state, add {say.options({'restore_replace_state': 'true'})}",
         )
     return Plan(lines=[f"Apart from task placement, the services, networks, secrets and configs match '{at}'"])
 
@@ -495,7 +493,7 @@ def report(play: Play) -> RestoreReport:
     optional=["__swarm_hosts"],
 )
 def times(play: Play) -> Plan:
-    """Account for the time of the whole run."""
+    """Report how long each phase of the run took."""
 
     def after(name: str, title: str, steps: t.Sequence[Step] = ()) -> Phase:
         return Phase(title, play.required(name, Plan).decided_at, steps)

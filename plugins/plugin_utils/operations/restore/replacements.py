@@ -17,10 +17,7 @@ from ...stores.points.choice.succession import Succession
 from ...stores.points.point.manifest import Point, PointNode
 from ...stores.points.restore.lost_swarm import DataPlan, chosen_point
 from ...swarm.recovery import joins, merged_nodes, parking
-from .model import (
-    ArchiveComparison,
-    Restoration,
-)
+from .model import ArchiveComparison, Restoration
 from .options import RestoreOptions
 
 
@@ -44,8 +41,8 @@ def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, arc
     if not host:
         cause = f"no reachable host has the name of {succession.name_of(archived)}, the archived manager"
         example = ",".join(f"{node.hostname}=HOST" for node in nodes)
-        remedy = say.text(
-            t"To choose the first manager, add -e restore_host=HOST. "
+        remedy = (
+            t"To choose the first manager, add {say.options({'restore_host': 'HOST'})}. "
             t"If the hosts have new names, say which replaces each node: {say.options({'restore_nodes': example})}"
         )
         raise Refused("restore a swarm", cause, remedy)
@@ -73,9 +70,7 @@ def nodes_of(manifest: Manifest) -> list[PointNode]:
 def _identity_refusal(host: str, namesake: str, manifest: Manifest) -> Refused:
     hostname = manifest.node.hostname
     cause = f"{host} would get the labels and node ID of the archived manager {hostname}, and {namesake} its name"
-    remedy = say.text(
-        t"Add {say.options({'restore_host': namesake})}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
-    )
+    remedy = t"Add {say.options({'restore_host': namesake})}. If {host} really replaces {hostname}, add {hostname}={host} to restore_nodes"
     return Refused("restore a swarm", cause, remedy)
 
 

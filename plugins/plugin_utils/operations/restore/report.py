@@ -22,14 +22,7 @@ from ...swarm.health.queries import unmet_expectations
 from ...swarm.recovery import parking
 from ...swarm.recovery.rejoin_report import final_view, report_rejoins
 from ...swarm.recovery.swarm_status import Baseline, object_names, recovery_verdict
-from .model import (
-    ArchiveComparison,
-    Restoration,
-    RestorePlan,
-    RestoreReport,
-    RestoreRequest,
-    RestoreStats,
-)
+from .model import ArchiveComparison, Restoration, RestorePlan, RestoreReport, RestoreRequest, RestoreStats
 
 
 def report_restore(play: Play, restoration: Restoration) -> RestoreReport:
@@ -47,7 +40,7 @@ def report_restore(play: Play, restoration: Restoration) -> RestoreReport:
     if restore.late.steps:
         failures += play.required("late_outcome", DataRestored).problems
     if result:
-        lines.append(detail(f"Restored {restoration.archive_name} of swarm {restore.cluster_id}"))
+        lines.append(detail(t"Restored {restoration.archive_name} of {say.swarm(restore.cluster_id)}"))
         lines += result.point.summary if result.point else []
         lines += restore.trust
     lines += _caveats(restoration, restore)
@@ -89,7 +82,7 @@ def report_restore(play: Play, restoration: Restoration) -> RestoreReport:
 
 
 def _baseline(restoration: Restoration, result: CompletedRestore | None, view: HostInfo) -> Baseline:
-    """What the report compares the swarm with. The manifest describes the end of the archive's log, not restore_at."""
+    """Return what the swarm is compared with. The manifest describes the end of the archive's log, not restore_at."""
     manifest = restoration.archive.manifest
     if manifest is None:
         return Baseline()
@@ -121,13 +114,14 @@ def _caveats(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:
         yield f"The archive has the definitions of these cluster volumes, not their data: {names}"
     if restore.other_keys and not restore.rotate:
         yield to_do(
-            f"store the unlock key before a manager restarts. The archive has brought back the key "
-            f"{' or '.join(restore.other_keys)}, which its manifest does not name. To print it: docker swarm unlock-key"
+            t"store the unlock key before a manager restarts. The archive has brought back the key "
+            t"{say.join(' or ', map(say.key, restore.other_keys))}, which its manifest does not name. "
+            t"To print it: {say.command('docker swarm unlock-key')}"
         )
 
 
 def unstarted(play: Play, data: DataPlan) -> list[str]:
-    """A failure for each service that stays parked although the restore has brought data of it, or had none to bring."""
+    """Return a failure for each service that stays parked although the restore has brought data of it, or had none to bring."""
     result = play.outcome("unparked", UnparkResult).value
     restored = {(steps.hostname, name) for steps in data.hosts.values() for name in steps.origins}
     held_back = (play.outcome("data_outcome", DataRestored).value or DataRestored()).held_back
@@ -142,7 +136,7 @@ def unstarted(play: Play, data: DataPlan) -> list[str]:
 
 
 def _outcome(source: str, *, applied_archive: bool, was_restored: bool, restored_data: bool) -> str:
-    """Continue "Swarm ID" in the verdict. `was_restored` is whether an earlier run has applied the same archive."""
+    """Word the outcome that follows "Swarm ID". `was_restored` is whether an earlier run has applied the same archive."""
     if applied_archive or (was_restored and restored_data):
         return f"was restored from {source}"
     return (
@@ -167,14 +161,14 @@ def _add_unrotated_key(report: RestoreReport, play: Play, restoration: Restorati
         report.verdict.append("  The unlock key was not rotated, as you have asked.")
         return
     if not play.has_escrow:
-        cause = f"there is no escrow for the new key. {SET_ESCROW}. Then run"
+        cause = say.text(t"there is no escrow for the new key. {SET_ESCROW}. Then run")
     elif play.escrow_refusal:
-        cause = f"the escrow would not keep the new one: {play.escrow_refusal.cause}. Correct that, and run"
+        cause = say.text(t"the escrow would not keep the new one: {play.escrow_refusal.cause}. Correct that, and run")
     else:
         cause = "of the errors of this run. Once all managers are back, run"
     report.lines.append(
         to_do(
-            "rotate the unlock key. Until then, anyone with the archive and its key can read all secrets. "
-            f"The unlock key was not rotated, because {cause}: {ROTATE_KEY}"
+            t"rotate the unlock key. Until then, anyone with the archive and its key can read all secrets. "
+            t"The unlock key was not rotated, because {cause}: {ROTATE_KEY}"
         )
     )

@@ -46,10 +46,10 @@ def choose_backup(play: Play, search: BackupSearch) -> RestoreSource:
     if not points:
         unread += archive_search.empty_destinations(listings)
     if not archives and not points:
-        cause = ". ".join(["no manager, destination or data repository of the inventory has a backup", *unread])
+        cause = say.join(". ", ["no manager, destination or data repository of the inventory has a backup", *unread])
         remedy = (
-            "Set swarm_copies or swarm_data_repository as for the backup. If you have an archive on the controller, "
-            "add -e swarm_archive=PATH"
+            t"Set swarm_copies or swarm_data_repository as for the backup. "
+            t"If you have an archive on the controller, add {say.options({'swarm_archive': 'PATH'})}"
         )
         raise Refused("restore a swarm", cause, remedy)
     newest = {cluster_id: archive.name for cluster_id, archive in archives.items()}
@@ -121,11 +121,12 @@ def newer_archive_warning(
     own = time_of_name(point.archive.name) if point.archive else ""
     if archive is None or archive.created <= (own or point.created):
         return ""
+    replay = say.command(t"{say.playbook('replay')} {archive.options()} {say.options({'replay_start': 'true'})}")
     lead = age_text(moment(archive.created) - moment(own or point.created))
     return say.text(
         t"the archive {archive} is {lead} newer than the recovery point, which lacks the services, secrets, configs and "
         t"networks that were added in between. To bring them back after the restore, and list those that have changed, "
-        t"run: ansible-playbook quorate.swarm.replay {archive.options()} -e replay_start=true"
+        t"run: {replay}"
     )
 
 

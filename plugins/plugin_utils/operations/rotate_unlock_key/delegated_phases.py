@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets the rotation's planner serve roles/swarm/tasks/delegated/rotate.yml, in which one host loops over the managers."""
+"""Adapt the rotation's phases to roles/swarm/tasks/delegated/rotate.yml, in which one host loops over the managers."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ PLANNER = Planner(subject=EACH_SWARM)
 add_application_check(PLANNER, required=["__rotate_unlock_key_info"])
 #: Seconds to wait for a leader, and for a manager to adopt a new key.
 WAIT = 60
-_ROTATE = "To rotate it, add -e rotate_unlock_key_policy=always"
+_ROTATE = "To rotate it, add " + say.options({"rotate_unlock_key_policy": "always"})
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -107,7 +107,9 @@ def plan(play: Play) -> RotationPlan:
             result.steps[str(swarm.host)] = swarm.cluster_id
             for host in rotation.hosts:
                 result.timeouts[host] = play.for_hosts(swarm.infos, actor=host).shared.swarm_wait_timeout or WAIT
-            result.lines.append(detail(f"swarm {swarm.cluster_id}: will check the key on {', '.join(rotation.hosts)}"))
+            result.lines.append(
+                detail(t"{say.swarm_label(swarm.cluster_id)}will check the key on {', '.join(rotation.hosts)}")
+            )
     return result
 
 
@@ -127,8 +129,8 @@ def change(play: Play) -> ChangePlan:
             continue
         options = play.for_hosts(rotation.swarm.infos).options_for(RotateUnlockKeyOptions)
         step, description = _choose_change(options, play.now, rotation)
-        line = f"swarm {rotation.swarm.cluster_id}: {description}"
-        result.lines.append(line if _ROTATE in line else detail(line))
+        line = say.text(t"{say.swarm_label(rotation.swarm.cluster_id)}{description}")
+        result.lines.append(line if _only_enables(options) and step is None else detail(line))
         if step:
             result.steps[str(rotation.swarm.host)] = step
         if step or play.check:
@@ -184,9 +186,9 @@ def report(play: Play) -> RotationReport:
     def describe(stats: SwarmRotationStats) -> str:
         rotation = rotations[stats.cluster_id]
         line = say.prefixed(
-            f"{rotation.describe_change(check=play.check)}; ", rotation.describe_verification(check=play.check)
+            t"{rotation.describe_change(check=play.check)}; ", rotation.describe_verification(check=play.check)
         )
-        return say.prefixed(f"{line}; ", _change_warning(rotation)) if rotation.change_error else line
+        return say.prefixed(t"{line}; ", _change_warning(rotation)) if rotation.change_error else line
 
     swarm_stats = [_stats_of(rotation) for rotation in rotations.values()]
     swarms = [dataclasses.replace(rotation.swarm, problem=rotation.problem) for rotation in rotations.values()]
@@ -222,7 +224,7 @@ def _warnings(rotation: Rotation, *, check: bool) -> list[str]:
     warnings = [say.warning(rotation.describe_absence())] if rotation.missing and not check else []
     if rotation.change_error:
         warnings.append(_change_warning(rotation))
-    return [say.prefixed(f"swarm {rotation.swarm.cluster_id}: ", line) for line in warnings]
+    return [say.prefixed(say.swarm_label(rotation.swarm.cluster_id), line) for line in warnings]
 
 
 def _left_to_do(play: Play, rotations: list[Rotation]) -> list[str]:
@@ -236,8 +238,8 @@ def _left_to_do(play: Play, rotations: list[Rotation]) -> list[str]:
         if own.options_for(RotateUnlockKeyOptions).only and rotation.problem and not rotation.change:
             lines.append(
                 to_do(
-                    f"rotate the unlock key of swarm {rotation.swarm.cluster_id}, which this run could not. "
-                    f"Correct the error, and run: {ROTATE_KEY}"
+                    t"rotate the unlock key of {say.swarm(rotation.swarm.cluster_id)}, "
+                    t"which this run could not. Correct the error, and run: {ROTATE_KEY}"
                 )
             )
     return list(dict.fromkeys(lines))
@@ -253,11 +255,16 @@ def _choose_change(options: RotateUnlockKeyOptions, now: float, rotation: Rotati
         return step, f"will switch autolock {'on' if wants_autolock else 'off'}"
     if not has_autolock:
         return None, "autolock will stay off"
-    if options.policy == "auto" and options.autolock == "enabled" and not options.only:
-        return None, f"autolock is already on; will keep the key {current}. {_ROTATE}"
+    if _only_enables(options):
+        return None, say.text(t"autolock is already on; will keep the key {say.key(current)}. {_ROTATE}")
     if not _is_due(rotation, options, now):
-        return None, f"will keep the key {current}"
-    return dataclasses.replace(step, rotate=True), f"will rotate the key {current}"
+        return None, "will keep the key " + say.key(current)
+    return dataclasses.replace(step, rotate=True), "will rotate the key " + say.key(current)
+
+
+def _only_enables(options: RotateUnlockKeyOptions) -> bool:
+    """Whether the run is asked for autolock, and not for a rotation."""
+    return options.policy == "auto" and options.autolock == "enabled" and not options.only
 
 
 def _is_due(rotation: Rotation, options: RotateUnlockKeyOptions, now: float) -> bool:

@@ -31,7 +31,7 @@ from .options import UnlockOptions
 PLANNER = Planner(subject=EACH_SWARM)
 #: Seconds to wait for a leader. With one of three managers missing, it took up to 34.
 WAIT = 60
-_PRINT_KEY = "docker swarm unlock-key"
+_PRINT_KEY = say.command("docker swarm unlock-key")
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -126,9 +126,9 @@ def plan(play: Play) -> UnlockPlan:
         try:
             play.adopt_settings(swarm.infos, must_agree=False)
         except Refused as error:  # a step that needs the setting fails, but no other swarm stays locked
-            lines.append(say.warning(f"swarm {swarm.cluster_id}: {error}"))
+            lines.append(say.warning(t"{say.swarm_label(swarm.cluster_id)}{error}"))
     restartable = {host: info for host, info in selected.items() if _may_restart(play, host)}
-    lines += [f"If its engine has to be restarted, {line}" for line in _restart_impact(restartable)]
+    lines += [say.text(t"If its engine has to be restarted, {line}") for line in _restart_impact(restartable)]
     steps = {host: info.cluster_id for host, info in selected.items()}
     without_quorum = {swarm.cluster_id for swarm in swarms_of(play.infos) if not swarm.host}
     return UnlockPlan(lines=lines, steps=steps, hold_tasks=[host for host in steps if steps[host] in without_quorum])
@@ -198,9 +198,12 @@ def report(play: Play) -> Plan:
     """Report on each swarm and host. A locked manager, or a swarm without a quorum, is a failure."""
     statuses = _host_statuses(play)
     swarms = _swarm_statuses(play, statuses)
-    lines = [say.prefixed(f"swarm {swarm.cluster_id}: ", _describe_swarm(swarm, check=play.check)) for swarm in swarms]
+    lines = [
+        say.prefixed(say.swarm_label(swarm.cluster_id), _describe_swarm(swarm, check=play.check)) for swarm in swarms
+    ]
     lines = [line if severity_of(line) is Severity.ERROR else detail(line) for line in lines]
-    lines += _host_lines(play, statuses, swarms)
+    of_hosts = _host_lines(play, statuses, swarms)
+    lines += of_hosts.values()
     lines += [
         say.prefixed(f"host {host}: ", note) for host in sorted(play.infos) for note in _describe_completion(play, host)
     ]
@@ -213,28 +216,29 @@ def report(play: Play) -> Plan:
     elif unknown := _unknown_managers(play, swarms):
         lines.append(
             say.failed(
-                f"another swarm may still be locked: more managers are unreachable ({', '.join(unknown)}) than are "
-                "missing from the swarms that were found. Start them and run again, or remove retired hosts from the "
-                "managers' group"
+                t"another swarm may still be locked: more managers are unreachable ({', '.join(unknown)}) than are "
+                t"missing from the swarms that were found. Start them and run again, or remove retired hosts from the "
+                t"managers' group"
             )
         )
     result = Plan(lines=lines, verdict=[_verdict(play, swarm) for swarm in swarms], next_step=CHECK_HEALTH)
     result.closing_warnings = _recovered_key_reminders(play)
     if any(severity_of(line) is Severity.ERROR for line in lines):
         # A skipped host may be the cause of the failure.
-        failing = (line for line in lines if severity_of(line) is Severity.ERROR or ": skipped, " in line)
-        result.failures = [str(text) for line in failing for text in brief_of(line)]
+        skipped = [line for host, line in of_hosts.items() if statuses[host].state == "unreachable"]
+        failing = (line for line in lines if severity_of(line) is Severity.ERROR or line in skipped)
+        result.failures = [text for line in failing for text in brief_of(line) if isinstance(text, str)]
     return result
 
 
-def _host_lines(play: Play, statuses: dict[str, HostStatus], swarms: list[SwarmStatus]) -> list[str]:
+def _host_lines(play: Play, statuses: dict[str, HostStatus], swarms: list[SwarmStatus]) -> dict[str, str]:
     """Describe each host. Without -v, hosts with the same problem share a line, and the others have none."""
     with_leader = {host for swarm in swarms if swarm.has_leader for host in swarm.managers}
     texts = {
         host: _describe_host(play, host, status, swarm_has_leader=host in with_leader)
         for host, status in sorted(statuses.items())
     }
-    lines = []
+    lines = {}
     for host, text in texts.items():
         line = say.prefixed(f"host {host}: ", text)
         alike = [other for other in texts if texts[other] == text]
@@ -242,9 +246,9 @@ def _host_lines(play: Play, statuses: dict[str, HostStatus], swarms: list[SwarmS
             severity_of(text) is Severity.ERROR or statuses[host].stuck or statuses[host].state == "unreachable"
         )
         if is_notable and host == alike[0]:
-            lines.append(with_brief(line, t"host{'s' * (len(alike) > 1)} {', '.join(alike)}: {text}"))
+            lines[host] = with_brief(line, t"host{'s' * (len(alike) > 1)} {', '.join(alike)}: {text}")
         else:
-            lines.append(detail(line))
+            lines[host] = detail(line)
     return lines
 
 
@@ -261,14 +265,14 @@ def _verdict(play: Play, swarm: SwarmStatus) -> str:
         done = "No manager that answers was locked."
     else:
         done = "No manager was unlocked."
-    subject = f"Swarm {swarm.cluster_id}"
+    subject = say.capitalized(say.swarm(swarm.cluster_id))
     if swarm.has_leader:
-        return f"{done} {subject} {_describe_swarm(swarm, check=play.check)}."
+        return say.text(t"{done} {subject} {_describe_swarm(swarm, check=play.check)}.")
     if swarm.unseen and swarm.can_have_quorum:
-        return f"{done} {subject} may have a quorum: this run leaves out {', '.join(swarm.left_out)}."
+        return say.text(t"{done} {subject} may have a quorum: this run leaves out {', '.join(swarm.left_out)}.")
     if play.check and swarm.can_have_quorum:
-        return f"{done} {subject} would have enough managers for a quorum."
-    return f"{done} {subject} has no quorum."
+        return say.text(t"{done} {subject} would have enough managers for a quorum.")
+    return say.text(t"{done} {subject} has no quorum.")
 
 
 def _recovered_key_reminders(play: Play) -> list[str]:
@@ -281,8 +285,8 @@ def _recovered_key_reminders(play: Play) -> list[str]:
         return []
     return [
         to_do(
-            f"rotate the unlock key now, because an interrupted rotation has left {', '.join(hosts)} with a key that "
-            "you had not stored: ansible-playbook quorate.swarm.rotate_unlock_key"
+            t"rotate the unlock key now, because an interrupted rotation has left {', '.join(hosts)} "
+            t"with a key that you had not stored: {say.playbook('rotate_unlock_key')}"
         )
     ]
 
@@ -295,7 +299,7 @@ add_application_check(PLANNER, expected_applications, required=["__unlock_info"]
 
 
 def _restart_impact(infos: HostInfos) -> list[str]:
-    """What restarts would stop. A manager that has had no quorum since its unlock runs only standalone containers."""
+    """Describe what restarts would stop. A manager that has had no quorum since its unlock runs only standalone containers."""
     workloads = Workloads(containers={host: info.facts.containers or () for host, info in infos.items()})
     return impact_of(workloads, list(infos), Event.RESTART).lines()
 
@@ -404,23 +408,25 @@ def _key_advice(swarm: SwarmStatus, *, has_escrow: bool) -> list[str]:
         return []
     save = "Save the key, and run again with it in swarm_unlock_keys"
     if swarm.has_leader and has_escrow:
-        advice = f"The swarm still has its current key. Store it, and unlock again: {STORE_KEY}"
+        advice = "The swarm still has its current key. Store it, and unlock again: " + STORE_KEY
     elif swarm.has_leader:
-        advice = f"The swarm still has its current key. Print it on {swarm.with_quorum[0]}: {_PRINT_KEY}. {save}"
+        advice = say.text(
+            t"The swarm still has its current key. Print it on {swarm.with_quorum[0]}: {_PRINT_KEY}. {save}"
+        )
     elif swarm.unseen and swarm.can_have_quorum:
         others = " or ".join(swarm.left_out[:3])
-        advice = f"If the other managers have a quorum, print the key on {others}: {_PRINT_KEY}. {save}"
+        advice = say.text(t"If the other managers have a quorum, print the key on {others}: {_PRINT_KEY}. {save}")
     else:
         return []
     caution = "Do not restart another manager before the key is saved: without a quorum, it cannot be read"
-    return [say.failed(f"no key for {', '.join(locked)}. {caution}. {advice}")]
+    return [say.failed(t"no key for {', '.join(locked)}. {caution}. {advice}")]
 
 
 def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leader: bool) -> str:
     if status.state == "unreachable":
         return "skipped, it cannot be reached"
     if status.state in ("inactive", "worker"):
-        return f"nothing to unlock, {status.description}"
+        return say.text(t"nothing to unlock, {status.description}")
     if status.error:
         return say.failed(status.error)
     if status.state in LEADERLESS and swarm_has_leader:
@@ -431,7 +437,7 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
     attempt = if_returned(outcome, UnlockFacts)
     text = "was not locked"
     if attempt and attempt.unlock_key_fingerprint:
-        text = f"{'would be unlocked' if play.check else 'unlocked'} with key {attempt.unlock_key_fingerprint}"
+        text = f"{'would be ' if play.check else ''}unlocked with key " + say.key(attempt.unlock_key_fingerprint)
     if outcome.value and outcome.value.escrowed:
         text += ", which was recovered after an interrupted rotation and is now in the escrow"
     elif attempt and attempt.recovered:
@@ -444,7 +450,7 @@ def _describe_host(play: Play, host: str, status: HostStatus, *, swarm_has_leade
 
 
 def _describe_completion(play: Play, host: str) -> list[str]:
-    """What was done on a host after its unlock, or could not be done."""
+    """Say what was done on a host after its unlock, or could not be done."""
     outcome = play.outcomes("completed", EngineResult).get(host) or play.outcome("checked", EngineResult, host)
     result = outcome.read_as(EngineResult)
     verb = "would be" if play.check else "was"

@@ -12,10 +12,10 @@ import collections
 import dataclasses
 import ipaddress
 import json
-import shlex
 import typing as t
 from pathlib import PurePosixPath
 
+from ....module_utils import say
 from ....module_utils.engine.model import version_tuple
 from ....module_utils.engine.releases import OLDEST_API, default_min_api
 from ....module_utils.listing import abridged
@@ -61,14 +61,14 @@ class _EngineDifference:
 
 
 def presumed_setup(version: str) -> EngineSetup:
-    """The defaults of Docker's packages, for an engine of which only the version is known."""
+    """Return the defaults of Docker's packages, for an engine of which only the version is known."""
     return EngineSetup(
         version, default_min_api(version), open_files=_SYSTEMD_LIMIT if _is_29_or_newer(version) else _RAISED_LIMIT
     )
 
 
 def after_upgrade(old: EngineSetup, version: str) -> EngineSetup:
-    """The likely setup after an upgrade, which keeps the settings, the plugins and the image store."""
+    """Return the likely setup after an upgrade, which keeps the settings, the plugins and the image store."""
     settings = old.settings or {}
     limit = old.open_files
     if (
@@ -83,7 +83,7 @@ def after_upgrade(old: EngineSetup, version: str) -> EngineSetup:
 
 
 def engine_warnings(changes: t.Iterable[EngineChange], uses: t.Mapping[str, EngineUse] | None) -> list[str]:
-    """One text for each difference, with all hosts that have it. `uses` is None if the services are unknown."""
+    """Return one warning for each difference, with all hosts that have it. `uses` is None if the services are unknown."""
     hosts = collections.defaultdict(set)
     services = collections.defaultdict(set)
     for change in changes:
@@ -98,7 +98,7 @@ def engine_warnings(changes: t.Iterable[EngineChange], uses: t.Mapping[str, Engi
     texts = []
     for (problem, remedy), names in services.items():
         who = f" This may affect {abridged(sorted(names), 10)}." if names else ""
-        texts.append(f"on {', '.join(sorted(hosts[problem, remedy]))}, {problem}.{who} {remedy}")
+        texts.append(say.text(t"on {', '.join(sorted(hosts[problem, remedy]))}, {problem}.{who} {remedy}"))
     return texts
 
 
@@ -130,9 +130,10 @@ def _api_version(change: EngineChange) -> _EngineDifference | None:
         return None
     remedy = _add("min-api-version", before)
     if change.is_upgrade or not _is_29_or_newer(change.new.version):  # an older engine does not start with that key
+        setting = say.literal(f"Environment=DOCKER_MIN_API_VERSION={before}")
         when = "Before the upgrade, put" if change.is_upgrade else "Put"
         restart = "" if change.is_upgrade else ", and restart the engine"
-        remedy = f"{when} this line below [Service] in a drop-in of the engine's unit{restart}: Environment=DOCKER_MIN_API_VERSION={before}"
+        remedy = say.text(t"{when} this line below [Service] in a drop-in of the engine's unit{restart}: {setting}")
     return _EngineDifference(
         f"engine {change.new.version} refuses API versions below {change.new.min_api_version}, so old clients of the "
         "Docker socket stop working, such as Traefik before 2.11.31 or 3.6.1",
@@ -162,7 +163,7 @@ def _ulimits(change: EngineChange) -> _EngineDifference | None:
 
 
 def _missing_definitions(old: EngineSetup, new: EngineSetup) -> t.Iterator[_EngineDifference]:
-    """The networks, volumes and mounts that were set up on the node itself, and that the new host is known to lack."""
+    """Yield the networks, volumes and mounts that were set up on the node itself, and that the new host is known to lack."""
     for name, options in (old.networks or {}).items():
         if new.networks is not None and name not in new.networks:
             yield _network(name, options)
@@ -175,9 +176,9 @@ def _missing_definitions(old: EngineSetup, new: EngineSetup) -> t.Iterator[_Engi
 
 
 def _network(name: str, options: t.Sequence[str]) -> _EngineDifference:
-    command = shlex.join(["docker", "network", "create", "--config-only", *options, name])
+    command = say.command(t"docker network create --config-only {say.words([*options, name])}")
     return _EngineDifference(
-        f"the node-local network {name} is missing", f"Create it there: {command}", lambda use: name in use.networks
+        f"the node-local network {name} is missing", "Create it there: " + command, lambda use: name in use.networks
     )
 
 
@@ -198,7 +199,7 @@ def _share(point: str) -> _EngineDifference:
 
 
 def _plugin(name: str, old: EngineSetup) -> _EngineDifference:
-    """A spec need not name the driver of a volume that was created by hand."""
+    """Report a missing plugin, even if no spec names it: a volume that was created by hand may need it."""
     image = old.plugins[name]
     return _EngineDifference(
         f"the plugin {name} is missing or disabled",
@@ -239,7 +240,7 @@ _NEEDS_ENTRY: dict[str, t.Callable[[str, EngineUse], bool]] = {
 
 
 def _entries(name: str, old: t.Mapping[str, t.Any], new: t.Mapping[str, t.Any]) -> _EngineDifference | None:
-    """Entries NAME=VALUE are compared by name: another GPU has another ID, and dockerd refuses a label with two values."""
+    """Report the missing entries of a list. NAME=VALUE is compared by name: GPUs differ in IDs, and dockerd refuses a second value."""
     present = new.get(name, [])
     missing = [entry for entry in old.get(name, ()) if _key(entry) not in map(_key, present)]
     if not missing:
@@ -259,10 +260,10 @@ def _key(entry: str) -> str:
 
 
 def _add(name: str, value: object, *, is_upgrade: bool = False) -> str:
-    line = f'"{name}": {json.dumps(value)}'
+    line = say.literal(f'"{name}": {json.dumps(value)}')
     if is_upgrade:
-        return f"Before the upgrade, put this line into daemon.json: {line}"
-    return f"Put this line into daemon.json, and restart the engine: {line}"
+        return say.text(t"Before the upgrade, put this line into daemon.json: {line}")
+    return say.text(t"Put this line into daemon.json, and restart the engine: {line}")
 
 
 def _is_29_or_newer(version: str) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.errors import Refused
 from ....module_utils.results.info import CONFIGURATION, UnfinishedRejoin
@@ -75,12 +76,12 @@ def plan_join(
     replaces = _replaced_ids(info, view, former, own_ids, workloads)
     constraints = constraints_on(replaces, workloads.services, workloads.tasks, finished_jobs(workloads))
     step = JoinStep(rejoin, replaces, address)
-    lines = [f"{host}: {constraint.planned()}" for constraint in constraints]
+    lines = [say.text(t"{host}: {constraint.planned()}") for constraint in constraints]
     gone = None if replaces else predecessor(info, view, removed)
     if gone:
         step.inherits = NodeSettings(dict(gone.labels), gone.availability)
         step.availability = gone.availability
-        lines.append(f"{host}: will get the labels and the availability of {gone.name}")
+        lines.append(say.text(t"{host}: will get the labels and the availability of {gone.name}"))
         lines += check_inherited_data(host, info, workloads, gone, attempted=attempted)
     has_joined = not rejoin and info.state != "inactive"
     if has_joined:
@@ -139,7 +140,7 @@ def _holds(workloads: Workloads, impact: Impact) -> list[HeldNode]:
 
 
 def predecessor(info: HostInfo, view: HostInfo, removed: t.Sequence[NodeDocument]) -> Node | None:
-    """The first removed node of this host's name with labels or an availability to pass on, unless the host has its own."""
+    """Return the first removed node of this host's name with labels or an availability to pass on, unless the host has its own."""
 
     def is_configured(node: Node) -> bool:
         return bool(node.labels) or node.availability != "active"
@@ -152,7 +153,7 @@ def predecessor(info: HostInfo, view: HostInfo, removed: t.Sequence[NodeDocument
 
 
 def _removed_node(entry: NodeDocument) -> Node:
-    """A node from a user's variable, which may have only some of the fields."""
+    """Return a node from a user's variable, which may have only some of the fields."""
     spec = {
         "Role": entry.get("role"),
         "Labels": entry.get("labels"),
@@ -162,7 +163,7 @@ def _removed_node(entry: NodeDocument) -> Node:
 
 
 def impact_on_unparked(workloads: Workloads, node_ids: t.Collection[str], event: Event) -> Impact:
-    """The impact of an event, without the services that a recovery has parked: it puts those on their data itself."""
+    """Return the impact of an event, without the services that a recovery has parked: it puts those on their data itself."""
     unparked = {service["ID"] for service in workloads.services if not is_parked(service)}
     return impact_of(workloads, node_ids, event, service_ids=unparked)
 
@@ -177,13 +178,13 @@ def can_reconnect(info: HostInfo, view: HostInfo) -> bool:
 
 
 def unfinished_rejoin(info: HostInfo, cluster_id: str) -> UnfinishedRejoin | None:
-    """The host's record of its previous node in this swarm, if a rejoin was interrupted."""
+    """Return the host's record of its previous node in this swarm, if a rejoin was interrupted."""
     record = info.state_directory.rejoin
     return record if record and record.cluster_id == cluster_id else None
 
 
 def previous_network(info: HostInfo, cluster_id: str) -> NetworkSettings:
-    """The network settings that a rejoin keeps."""
+    """Return the network settings that a rejoin keeps."""
     on_disk = info.state_directory.network
     record = unfinished_rejoin(info, cluster_id)
     is_current = info.node_id and on_disk != NetworkSettings()
@@ -191,7 +192,7 @@ def previous_network(info: HostInfo, cluster_id: str) -> NetworkSettings:
 
 
 def inventory_network(play: Play, host: str, address: str) -> NetworkSettings:
-    """The network settings that the inventory gives a host that advertises this address."""
+    """Return the network settings that the inventory gives a host that advertises this address."""
     variables = play.inventory(host)
     return NetworkSettings(
         address, str(variables.swarm_listen_address or ""), str(variables.swarm_data_path_address or "")
@@ -206,13 +207,13 @@ def require_configuration(attempted: str, info: HostInfo) -> None:
 
 
 def join_failure(play: Play, host: str) -> str:
-    """Why a host could not join. Empty if it joined or did not try."""
+    """Return why a host could not join; empty if it joined or did not try."""
     joined = play.outcomes("joined", MemberResult).get(host)
     return joined.cause if joined else ""
 
 
 def node_id_after_join(play: Play, host: str) -> str:
-    """The node ID from the host's join, or else from its inspection in roles/swarm/tasks/finish.yml."""
+    """Return the node ID from the host's join, or else from its inspection in roles/swarm/tasks/finish.yml."""
     joined = play.outcome("joined", MemberResult, host).value
     return joined.node_id if joined and joined.node_id else play.host_infos("now")[host].node_id
 
@@ -221,14 +222,14 @@ def outcome(play: Play) -> tuple[list[str], list[str]]:
     """Return report lines for the constraints that the joins changed, and failures for held tasks that did not restart."""
     replacements = [replaced.value for replaced in play.outcomes("replaced", NodeResult).values() if replaced.value]
     lines = [line for replacement in replacements for line in replacement.constraints or ()]
-    failures = [f"{released.cause}." for released in play.outcomes("released", object).values() if released.failed]
+    failures = [released.cause + "." for released in play.outcomes("released", object).values() if released.failed]
     return list(dict.fromkeys(lines)), list(dict.fromkeys(failures))  # a delegated join is registered twice
 
 
 def _replaced_ids(
     info: HostInfo, view: HostInfo, former: t.Sequence[Node], own_ids: set[str], workloads: Workloads
 ) -> list[str]:
-    """The IDs of the nodes that a host replaces.
+    """Return the IDs of the nodes that a host replaces.
 
     They include the nodes that swarm_node detects itself, and removed nodes that constraints still name.
     """
@@ -241,7 +242,7 @@ def _replaced_ids(
 def _network_settings(
     play: Play, host: str, info: HostInfo, cluster_id: str, address: str, attempted: str
 ) -> NetworkSettings:
-    """The settings that swarm_member will join with. Computing them early refuses invalid settings before the demotion."""
+    """Return the settings that swarm_member will join with. Computing them early refuses invalid settings before the demotion."""
     given = inventory_network(play, host, address)
     if info.facts.addresses is None:
         return given

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.address import host_of
 from ....module_utils.errors import Refused
 from ....module_utils.host.network.addresses import HostAddress
@@ -25,7 +26,7 @@ def parse_interface(setting: str) -> tuple[str, int]:
 
 
 def addresses_of(info: HostInfo, declared: str = "") -> OwnAddresses:
-    """The addresses that lead to a host. `declared` is its swarm_advertise_address."""
+    """Return the addresses that lead to a host. `declared` is its swarm_advertise_address."""
     assigned = [
         HostAddress(reported.address, reported.prefix, reported.interface, reported.kind)
         for reported in info.facts.addresses or ()
@@ -34,17 +35,17 @@ def addresses_of(info: HostInfo, declared: str = "") -> OwnAddresses:
 
 
 def kind_of(info: HostInfo, address: str, declared: str = "") -> str:
-    """How a host has an address: `permanent`, `leased`, `temporary`, `nat` or `none`; empty for no address."""
+    """Classify an address on a host: `permanent`, `leased`, `temporary`, `nat` or `none`; empty for no address."""
     return addresses_of(info, declared).kind_of(address) if address else ""
 
 
 def recorded_address(info: HostInfo) -> str:
-    """The IP address recorded in the host's state directory, or an empty string."""
+    """Return the IP address recorded in the host's state directory, or an empty string."""
     return host_of(info.state_directory.address or "")
 
 
 def temporary_address(info: HostInfo) -> str:
-    """The address that swarm_address added to the host, or an empty string."""
+    """Return the address that swarm_address added to the host, or an empty string."""
     return next((known.address for known in info.facts.addresses or () if known.kind == "temporary"), "")
 
 
@@ -75,12 +76,12 @@ def is_cut_off(info: HostInfo, addresses: t.Iterable[str]) -> bool:
 
 
 def manager_addresses(view: HostInfo) -> list[str]:
-    """The IP addresses of the quorum's members, by what a manager reports."""
+    """Return the IP addresses of the quorum's members, by what a manager reports."""
     return [host_of(node.manager.address) for node in view.nodes if node.manager]
 
 
 def join_address(info: HostInfo, *, wanted: str, near: str) -> str:
-    """The IP:port through which others join this manager: a lasting address if the engine listens on it."""
+    """Return the IP:port through which others join this manager: a lasting address if the engine listens on it."""
     raft_address = info.state_directory.address or ""
     listens_on = host_of(info.state_directory.network.listen_address or "0.0.0.0")
     if listens_on not in ("0.0.0.0", "::"):
@@ -100,5 +101,5 @@ def address_traces(infos: HostInfos, address: str) -> list[str]:
         if address in info.known_managers.values():
             found.append(f"{host} looks for a manager at it")
         listed = [node for node in info.nodes if address in node.places]
-        found += [f"{host} lists node {node.name} in state {node.state} with it" for node in listed]
+        found += [say.text(t"{host} lists node {node.name} in state {node.state} with it") for node in listed]
     return found

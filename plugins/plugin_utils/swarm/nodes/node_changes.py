@@ -56,7 +56,7 @@ def require_quorum_without(attempted: str, nodes: t.Iterable[Node], leaving: t.I
     remaining = {node.id: node for node in nodes}
     for node in leaving:
         for reason in demotion_reasons(remaining.values(), node):
-            raise Refused(attempted, reason.message, f"Nothing was changed. {reason.remedy}")
+            raise Refused(attempted, reason.message, t"Nothing was changed. {reason.remedy}")
         del remaining[node.id]
 
 

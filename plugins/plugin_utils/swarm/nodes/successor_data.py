@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node, Task
 from ....module_utils.engine.services.host_storage import HostStorage
 from ....module_utils.engine.services.placement import SchedulerNode, qualifies
@@ -17,8 +18,8 @@ from ....module_utils.workloads.overrides.parking_label import PARKED
 from ....module_utils.workloads.workload import Workloads
 from ...framework.planning.host_info import HostInfo
 
-_OVERRIDES = (
-    "list the volumes in swarm_disposable_volumes or swarm_shared_volumes, or add -e swarm_allow_empty_volumes=true"
+_OVERRIDES = say.text(
+    t"list the volumes in swarm_disposable_volumes or swarm_shared_volumes, or add {say.options({'swarm_allow_empty_volumes': 'true'})}"
 )
 
 
@@ -32,7 +33,7 @@ def check_data(
             f"service {service} has {data} on {host}, which is named after the node ID and would be replaced by an empty one"
             for service, data in _named_after(workloads, former, volumes)
         ]
-        remedy = f"Move the data to a volume whose name does not contain the node ID, {_OVERRIDES}"
+        remedy = t"Move the data to a volume whose name does not contain the node ID, {_OVERRIDES}"
     else:
         waiting = _waiting_for(workloads, former)
         storage = _storage_of(info)
@@ -40,18 +41,18 @@ def check_data(
         # A directory that could not be inspected is taken to have come with the rest of the data.
         has_any = any(holds.values())
         causes = [
-            f"service {service} would start on {host} without the {data} of node {former.node.name}"
+            say.text(t"service {service} would start on {host} without the {data} of node {former.node.name}")
             for service, data in waiting
             if (holds[data] is False or not has_any) and not _is_in_place(info, data)
         ]
-        remedy = f"Restore the data on {host} or scale the services to 0, {_OVERRIDES}"
+        remedy = t"Restore the data on {host} or scale the services to 0, {_OVERRIDES}"
     if causes and not workloads.policy.allow_empty:
-        raise Refused(attempted, "; ".join(causes), remedy)
-    return [f"Allowed by swarm_allow_empty_volumes: {cause}" for cause in causes]
+        raise Refused(attempted, say.join("; ", causes), remedy)
+    return [say.text(t"Allowed by swarm_allow_empty_volumes: {cause}") for cause in causes]
 
 
 def _storage_of(info: HostInfo) -> HostStorage:
-    """The volumes and paths of a host. Without the subset applications, only its volumes are known."""
+    """Return the volumes and paths of a host. Without the subset applications, only its volumes are known."""
     storage = info.facts.applications.storage if info.facts.applications else HostStorage(info.hostname)
     return dataclasses.replace(storage, volumes=[*storage.volumes, *(info.facts.volumes or ())])
 
@@ -72,7 +73,7 @@ def check_inherited_data(host: str, info: HostInfo, workloads: Workloads, gone: 
 
 
 def _waiting_for(workloads: Workloads, former: SchedulerNode) -> list[tuple[str, LocalData]]:
-    """Service and data of the tasks that the successor of a node would get. A global service starts empty on any new host."""
+    """Return the service and the data of each task that the successor of a node would get. A global service starts empty on any new host."""
     found = set()
     for service in workloads.services:
         if "Global" in service["Spec"]["Mode"] or is_parked(service):
@@ -85,7 +86,7 @@ def _waiting_for(workloads: Workloads, former: SchedulerNode) -> list[tuple[str,
 def _named_after(
     workloads: Workloads, former: SchedulerNode, volumes: t.Container[str] | None
 ) -> list[tuple[str, LocalData]]:
-    """Service and data whose name has the ID of a node. `volumes` are those of its host; None when its engine is down."""
+    """Return the data that is named after the ID of a node, with its service. `volumes` are those of its host; None when its engine is down."""
     found = set()
     for service in workloads.services:
         for data in _data_on(workloads, service, former):
@@ -96,7 +97,7 @@ def _named_after(
 
 
 def _data_on(workloads: Workloads, service: dict[str, t.Any], place: SchedulerNode) -> list[LocalData]:
-    """The local data of the tasks of a service that are on a node, or that would start there if it came back."""
+    """Return the local data of the tasks of a service that are on a node, or that would start there if it came back."""
     node_id = place.node.id
     tasks = workloads.active_tasks[service["ID"]]
     here = [task for task in tasks if task.node_id == node_id]

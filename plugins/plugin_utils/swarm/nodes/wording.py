@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.listing import counted
 from ....module_utils.message import Severity, severity_of
@@ -22,7 +23,7 @@ def short_name(node: Node, nodes: t.Iterable[Node], host: str = "") -> str:
     """Return the name of a node's host. The ID is added only if another node has the same host name."""
     if any(other.hostname == node.hostname and other.id != node.id for other in nodes):
         return node.name
-    return host or node.hostname or node.id
+    return host or say.node(node.hostname or node.id)
 
 
 def counted_were(number: int, noun: str) -> str:

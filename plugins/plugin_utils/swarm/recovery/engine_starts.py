@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.file_names import RAFT
 from ...framework.planning.host_info import HostInfo, HostInfos
 from ...framework.planning.swarms import Swarm
@@ -39,7 +40,7 @@ def plan_engine_starts(infos: HostInfos, swarm: Swarm, *, skip: t.Container[str]
         if info.state in ("daemon_down", "inactive") and (is_worker or not any_runs or info.node_id in safe):
             # A killed recovery leaves an inactive engine with swarm state. A restart loads that state.
             plan.start[host] = "restarted" if info.state == "inactive" else "started"
-            plan.lines.append(f"Will start the engine of {host} ({info.why})")
+            plan.lines.append(say.text(t"Will start the engine of {host} ({info.why})"))
         if info.state == "locked" or (host in plan.start and stored.key == "sealed" and not is_worker):
             plan.unlock.append(host)
             plan.lines.append(f"Will unlock {host}, if a key matches")

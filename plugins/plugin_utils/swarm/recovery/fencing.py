@@ -9,7 +9,6 @@ Two old managers that keep running beside the new one form a second swarm with t
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from ....module_utils import say
@@ -155,7 +154,7 @@ def fence_plan(
             unverified.append(_Unverified(aliases[host], say.text(t"{host}: {info.why}"), is_stranger=True))
         elif info.raw == LEFT_OUT:
             unverified.append(
-                _Unverified(aliases[host], f"{host}: {info.why}; add it there; {_IF_LOST} it in {variable}")
+                _Unverified(aliases[host], say.text(t"{host}: {info.why}; add it there; {_IF_LOST} it in {variable}"))
             )
         elif info.is_silent:
             name = host if info.state == "unreachable" else ""
@@ -169,10 +168,9 @@ def fence_plan(
         elif may_stop and info.cluster_id:
             fence.running.append(host)
         else:
-            fence.reasons.append(
-                f"{host}: its engine runs as a member of swarm {info.cluster_id or 'unknown'} (state {info.state}); "
-                "stop docker.socket and docker.service there"
-            )
+            swarm = say.swarm(info.cluster_id) if info.cluster_id else "swarm unknown"
+            running = say.text(t"{host}: its engine runs as a member of {swarm} (state {info.state})")
+            fence.reasons.append(running + "; stop docker.socket and docker.service there")
     in_inventory = {node_id}.union(*aliases.values())
     # Another entry at the address of the manager that takes over is a stale one, from before a forced leave.
     taken = {manager.address for manager in managers if manager.id == node_id} - {""}
@@ -188,7 +186,7 @@ def fence_plan(
 
 
 def restart_after(dead_man_timeout: int | None) -> int:
-    """Seconds until a fenced engine starts by itself.
+    """Return the seconds until a fenced engine starts by itself.
 
     A frozen takeover is killed after three times the timeout (host/daemon.py), and then rolled back.
     """
@@ -196,7 +194,7 @@ def restart_after(dead_man_timeout: int | None) -> int:
 
 
 def stop_failures(hosts: t.Iterable[str], outcomes: t.Mapping[str, Outcome[object]]) -> dict[str, str]:
-    """The cause for each host whose engine has not stopped."""
+    """Return the cause for each host whose engine has not stopped."""
     causes = {host: outcomes[host].cause if host in outcomes else "the host did not answer" for host in hosts}
     return {host: cause for host, cause in causes.items() if cause}
 
@@ -226,7 +224,7 @@ def _startable_reason(host: str, units: t.Sequence[str]) -> str:
     """
     if f"{SWITCH}.service" in units:
         return f"{host}: another operation has stopped its engine, and will start it again; wait until that has ended"
-    stop = say.ad_hoc(host, shlex.join(["systemctl", "stop", *units]))
+    stop = say.ad_hoc(host, say.command(t"systemctl stop {say.words(units)}"))
     return say.text(
         t"{host}: its engine does not answer, but {' and '.join(units)} can start it at any time; run: {stop}"
     )

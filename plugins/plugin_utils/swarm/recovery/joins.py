@@ -76,7 +76,7 @@ def add_joins(plan: JoinsPlan, play: Play, role: Role, view: HostInfo, *, skip: 
         if host in skip:
             continue
         if host not in play.hosts:
-            plan.lines.append(f"{host}: {info.why}")
+            plan.lines.append(f"{host}: " + info.why)
         if host in lost or info.is_silent or info.cluster_id not in ("", cluster_id):
             continue
         former = node_changes.former_nodes(info, view.nodes) or _wiped_workers(info, view.nodes)
@@ -106,7 +106,7 @@ class _JoinCandidate:
             return f"{self.host} will get its previous labels and availability"
         is_disconnected = self.info.cluster_id and self.info.state != "daemon_down"
         reason = "it cannot reach the managers" if is_disconnected else self.info.why
-        return f"Will join {self.host} as a {self.role} ({reason})"
+        return say.text(t"Will join {self.host} as a {self.role} ({reason})")
 
 
 def _add_join(plan: JoinsPlan, play: Play, candidate: _JoinCandidate, view: HostInfo) -> None:
@@ -138,7 +138,7 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _JoinCandidate, view: Host
 
 
 def _merged_settings(play: Play, candidate: _JoinCandidate, view: HostInfo) -> NodeSettings | None:
-    """The settings of a successor of several hosts. A restore has decided them before it renamed their nodes."""
+    """Return the settings of a successor of several hosts. A restore has decided them before it renamed their nodes."""
     options = play.options_for(BringNodesBackOptions)
     host = candidate.host
     if not candidate.former or host not in options.successors:

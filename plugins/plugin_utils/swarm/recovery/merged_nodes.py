@@ -32,6 +32,6 @@ def settings_for(play: Play, host: str, nodes: t.Iterable[Node | ArchivedNodeSpe
 
 
 def describe(host: str, settings: NodeSettings) -> str:
-    """A line for the plan."""
+    """Say which labels and availability a host gets from the nodes that it replaces."""
     labels = ", ".join(f"{label}={value}" for label, value in settings.labels.items()) or "none"
     return f"{host} replaces several nodes, and will be {settings.availability} with their labels: {labels}"

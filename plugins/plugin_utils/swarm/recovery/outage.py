@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tasks with local data when a run brings a quorum back: their holds (swarm_hold with after_outage), and their moves."""
+"""Report the tasks with local data that were held (swarm_hold with after_outage), or have moved, when a quorum returned."""
 
 from __future__ import annotations
 

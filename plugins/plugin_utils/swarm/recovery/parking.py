@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What plans say about parked services: the decisions of roles/swarm/tasks/storage.yml and unpark.yml."""
+"""Plan and report the release of parked services, for roles/swarm/tasks/storage.yml and unpark.yml."""
 
 from __future__ import annotations
 
@@ -83,10 +83,9 @@ def report_lines(play: Play) -> list[str]:
     if still_parked(play):
         lines.append(
             say.warning(
-                f"Still parked: {', '.join(still_parked(play))}. These services start no task without their data. "
-                "Unless a restore waits for your choice, bring back the nodes or the data, "
-                "and run: ansible-playbook quorate.swarm.bring_nodes_back. "
-                "To start them on empty volumes instead, add -e swarm_allow_empty_volumes=true to that command"
+                t"Still parked: {', '.join(still_parked(play))}. These services start no task without their data. "
+                t"Unless a restore waits for your choice, bring back the nodes or the data, and run: {say.playbook('bring_nodes_back')}. "
+                t"To start them on empty volumes instead, add {say.options({'swarm_allow_empty_volumes': 'true'})} to that command"
             )
         )
     return lines

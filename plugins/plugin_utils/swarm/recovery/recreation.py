@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The planning that bring_back and replay share: choose the manager, and describe its results."""
+"""Choose the manager that recreates objects, and describe its results, for bring_back and replay."""
 
 from __future__ import annotations
 
@@ -21,18 +21,6 @@ from ...stores.points.restore.lost_swarm import DataPlan
 from ..applications.check import FINISH_RESTORE, Expected
 
 RUN_AGAIN = "Run again to finish."
-#: By the reasons that swarm_bring_back returns.
-_LEFT_OUT = {
-    "job": "because a job would run again. To create it, add -e replay_only={selector}",
-    "finished": "because this finished job would run again. To create it, add -e bring_back={selector}",
-    "excluded": "by replay_except",
-    "no_data": "because its data was not restored",
-    "ingress": "because this swarm has another ingress network, which published ports use. To replace that, remove it first",
-    "cluster_volume": "because cluster volumes are not recreated. Create it by hand",
-    "setting": "and differs in this swarm. Set it by hand",
-    "removed_separately": "because it was not removed together with its stack. To create it, add -e bring_back={selector}",
-    "restoring": "and STOPPED, because restore_data has not finished. Run restore_data again",
-}
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -55,7 +43,7 @@ class Preview(Plan):
 
 
 def only_swarm(play: Play, attempted: str) -> Swarm:
-    """The swarm of the play. Raises Refused unless exactly one has a quorum."""
+    """Return the swarm of the play. Raises Refused unless exactly one has a quorum."""
     swarm, *others = quorate_swarms(attempted, play.infos).values()
     if others:
         hosts = ", ".join(str(found.host) for found in (swarm, *others))
@@ -65,7 +53,7 @@ def only_swarm(play: Play, attempted: str) -> Swarm:
 
 
 def choose_manager(play: Play, attempted: str) -> RecreationPlan:
-    """Prefer the manager that holds the archive, which saves a transfer."""
+    """Choose the manager that creates the objects. The one with the archive is preferred, which saves a transfer."""
     swarm = only_swarm(play, attempted)
     volumes = {
         info.node_id: info.facts.volumes
@@ -84,7 +72,7 @@ def choose_manager(play: Play, attempted: str) -> RecreationPlan:
 
 
 def manager_outcome(play: Play, name: str) -> Outcome[BringBackResult]:
-    """A registered result on the chosen manager."""
+    """Return a registered result of the chosen manager."""
     host = play.required("plan", RecreationPlan).host
     return play.outcomes(name, BringBackResult).get(host, Outcome(BringBackResult, NO_ANSWER))
 
@@ -94,7 +82,7 @@ def _has_archive(play: Play) -> bool:
 
 
 def dry_run(play: Play) -> Outcome[BringBackResult]:
-    """The outcome of the module in check mode, or the failure that kept the archive from reaching its host."""
+    """Return the outcome of the module in check mode, or the failure that kept the archive from reaching its host."""
     if _has_archive(play):
         for name in ("archive_taken", "archive_here"):
             transfer = manager_outcome(play, name)
@@ -117,32 +105,32 @@ def source_lines(play: Play, result: BringBackResult) -> list[str]:
 
 
 def planned_details(entry: ObjectOutcome) -> list[str]:
-    """The substitutions in a service, and where its tasks will start."""
-    details = [f"will use {text}" for text in entry.substitutions]
+    """Describe the substitutions in a service, and where its tasks will start."""
+    details = [say.text(t"will use {text}") for text in entry.substitutions]
     if entry.was_failing:
         details.append("did not work before either, and will not be waited for")
     if entry.stops_first:
         details.append("has local data, so all its tasks will stop before the new ones start")
-    details += [f"{'when started' if entry.held else 'will start'}: {text}" for text in entry.data]
+    details += [say.text(t"{'when started' if entry.held else 'will start'}: {text}") for text in entry.data]
     if entry.cannot_run:
-        details.append(f"CANNOT RUN: {entry.cannot_run}")
-    lines = [f"{name_of(entry)} {text}" for text in details]
+        details.append(say.text(t"CANNOT RUN: {entry.cannot_run}"))
+    lines = [say.text(t"{name_of(entry)} {text}") for text in details]
     if entry.runs_early and not entry.held:
         lines.append(say.warning(f"the periodic job {entry.name} will run again at once, outside its schedule"))
     return lines
 
 
 def unfinished_work(result: BringBackResult) -> list[str]:
-    """A sentence on the leftovers of an interrupted run, if there are any."""
+    """Name the leftovers of an interrupted run, if there are any."""
     left = [f"the temporary placement of {name_of(entry)}" for entry in result.objects if entry.resumed]
-    left += [f"the pause of node {name}" for name in result.resumed_nodes]
-    return [f"Will finish an earlier run, and remove {', '.join(left)}."] if left else []
+    left += ["the pause of node " + say.node(name) for name in result.resumed_nodes]
+    return [say.text(t"Will finish an earlier run, and remove {say.join(', ', left)}.")] if left else []
 
 
 def omissions(result: BringBackResult) -> list[str]:
-    """The requested objects that are not created, each with a remedy."""
+    """List the requested objects that are not created, each with a remedy."""
     lines = [
-        f"{name_of(entry)}: LEFT OUT, {_LEFT_OUT[entry.reason].format(selector=selector_of(entry))}"
+        say.text(t"{name_of(entry)}: LEFT OUT, {_left_out(entry.reason, selector_of(entry))}")
         for entry in result.left_out
     ]
     lines += [
@@ -152,14 +140,31 @@ def omissions(result: BringBackResult) -> list[str]:
     return lines
 
 
+def _left_out(reason: str, selector: str) -> str:
+    """Explain a reason for which swarm_bring_back has left an object out."""
+    option = say.options({"bring_back": selector})
+    reasons = {
+        "job": "because a job would run again. To create it, add " + say.options({"replay_only": selector}),
+        "finished": "because this finished job would run again. To create it, add " + option,
+        "excluded": "by replay_except",
+        "no_data": "because its data was not restored",
+        "ingress": "because this swarm has another ingress network, which published ports use. To replace that, remove it first",
+        "cluster_volume": "because cluster volumes are not recreated. Create it by hand",
+        "setting": "and differs in this swarm. Set it by hand",
+        "removed_separately": "because it was not removed together with its stack. To create it, add " + option,
+        "restoring": "and STOPPED, because restore_data has not finished. Run restore_data again",
+    }
+    return reasons[reason]
+
+
 def result_lines(play: Play, result: BringBackResult) -> list[str]:
-    """The outcome for each object."""
+    """Describe the outcome for each object."""
     lines = [detail(line) for line in source_lines(play, result)]
     for entry in result.objects:
         is_notable = entry.created is False or entry.substitutions or entry.differences or entry.cannot_run
         lines.append(status_line(entry) if is_notable else detail(status_line(entry)))
         if entry.created is not False and not entry.held:
-            lines += [f"{name_of(entry)}: {text}" for text in entry.data]
+            lines += [say.text(t"{name_of(entry)}: {text}") for text in entry.data]
     return [*lines, *omissions(result)]
 
 
@@ -179,22 +184,22 @@ def verdict(result: BringBackResult) -> str:
 
 
 def status_line(entry: ObjectOutcome) -> str:
-    """The outcome for one object. It says "as it was" only if nothing differs."""
+    """Describe the outcome for one object. It says "as it was" only if nothing differs."""
     done = "reverted" if entry.exists else "created"
     if entry.created is False:
         return f"{name_of(entry)}: NOT {done.upper()}"
     if entry.created is None:
         done = "started" if (entry.released or entry.resumed) and not entry.differences else "exists"
-    remarks = [f"with {text}" for text in entry.substitutions]
+    remarks = [say.text(t"with {text}") for text in entry.substitutions]
     if entry.held:
-        remarks.insert(0, "without tasks until a run with -e replay_start=true")
+        remarks.insert(0, "without tasks until a run with " + say.options({"replay_start": "true"}))
     if entry.differences:
         remarks.append(f"but differs in {', '.join(entry.differences)}")
     if entry.cannot_run:
-        remarks.append(f"but CANNOT RUN: {entry.cannot_run}")
+        remarks.append(say.text(t"but CANNOT RUN: {entry.cannot_run}"))
     if not remarks:
         remarks.append("to the archived version" if done == "reverted" else "as it was")
-    return f"{name_of(entry)}: {done} {'; '.join(remarks)}"
+    return f"{name_of(entry)}: {done} " + say.join("; ", remarks)
 
 
 def name_of(entry: SwarmObject) -> str:
@@ -202,7 +207,7 @@ def name_of(entry: SwarmObject) -> str:
 
 
 def selector_of(entry: SwarmObject) -> str:
-    """The `KIND/NAME` that selects an object in an option."""
+    """Return the `KIND/NAME` that selects an object in an option."""
     return f"{entry.kind[:-1]}/{entry.name}"
 
 
@@ -226,7 +231,7 @@ def expected_applications(play: Play) -> Expected:
 
 
 def left_stopped(result: BringBackResult) -> list[str]:
-    """The names of the requested services that an unfinished restore_data keeps stopped."""
+    """Return the names of the requested services that an unfinished restore_data keeps stopped."""
     return [entry.name for entry in result.left_out if entry.reason == "restoring"]
 
 
@@ -235,4 +240,4 @@ def left_stopped_failures(result: BringBackResult) -> list[str]:
 
     For a run that has nothing to do, and so may end without the check of the applications.
     """
-    return [f"Service {name} is stopped. {FINISH_RESTORE}." for name in left_stopped(result)]
+    return [say.text(t"Service {name} is stopped. {FINISH_RESTORE}.") for name in left_stopped(result)]

@@ -36,7 +36,7 @@ REJOIN_REQUIRED = (
     "__swarm_after",
 )
 REJOIN_OPTIONAL = ("__swarm_joined", "__swarm_replaced", "__swarm_released")
-_BRING_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
+_BRING_BACK = say.playbook("bring_nodes_back")
 
 
 @dataclasses.dataclass
@@ -57,19 +57,20 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
     swarm = final_view(play)
     if not swarm.nodes:
         host = play.required("managers", ManagersPlan).through.host
-        return Plan(failures=[f"Could not read the final state of the swarm: {host}: {swarm.why}. Run {_again(play)}."])
+        failure = say.text(t"Could not read the final state of the swarm: {host}: {swarm.why}. Run {_again(play)}.")
+        return Plan(failures=[failure])
     report = Plan(lines=status_lines(swarm, before))
     absent = _AbsentManagers() if play.check else _absent_managers(play, swarm.nodes, before, lost)
     if absent.lost:
         report.lines.append(
             to_do(
-                f"keep {', '.join(absent.lost)} off, which you have declared lost. Remove each from the inventory, or "
-                f"set up a new host in its place and run: {_BRING_BACK}"
+                t"keep {', '.join(absent.lost)} off, which you have declared lost. Remove each from the inventory, or "
+                t"set up a new host in its place and run: {_BRING_BACK}"
             )
         )
     workers = play.outcome("workers", WorkersPlan).value
     if left_out := absent.left_out + (workers.not_joined if workers else []):
-        report.lines.append(f"Left out as requested: {', '.join(left_out)}. To bring them back, run: {_BRING_BACK}")
+        report.lines.append(f"Left out as requested: {', '.join(left_out)}. To bring them back, run: " + _BRING_BACK)
     if absent.unrelated:
         report.lines.append(say.warning(f"not joined, because they are in another swarm: {abridged(absent.unrelated)}"))
     lines, report.failures = joining.outcome(play)
@@ -82,10 +83,10 @@ def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> 
     if absent.missing:
         report.failures.append(
             say.text(
-                t"The swarm works, but not all of its managers are back: {say.join('; ', absent.missing)}. Repair or replace "
-                t"these hosts, and run the same command {_again(play)} to join them. Remove permanently lost hosts from the group "
-                t"{play.shared.swarm_managers_group}. If that group serves several swarms, name this swarm's own with "
-                t"-e swarm_managers_group=GROUP."
+                t"The swarm works, but not all of its managers are back: {say.join('; ', absent.missing)}. "
+                t"Repair or replace these hosts, and run the same command {_again(play)} to join them. "
+                t"Remove permanently lost hosts from the group {play.shared.swarm_managers_group}. "
+                t"If that group serves several swarms, name this swarm's own with {say.options({'swarm_managers_group': 'GROUP'})}."
             )
         )
     return report
@@ -103,8 +104,8 @@ def _stopped_lines(play: Play) -> list[str]:
     stopped = {service["ID"] for service in services if restored_point(service["Spec"])}
     return [
         say.warning(
-            f"service {service.name} stays stopped by an unfinished restore or move of data. "
-            "To get the command that finishes it, run: ansible-playbook quorate.swarm.health"
+            t"service {service.name} stays stopped by an unfinished restore or move of data. "
+            t"To get the command that finishes it, run: {say.playbook('health')}"
         )
         for service in final_view(play).facts.services or ()
         if service.id in stopped and not service.desired
@@ -116,7 +117,7 @@ def silent_workers(play: Play, nodes: t.Sequence[Node]) -> list[str]:
     down = {place for node in nodes if node.state == "down" for place in node.places}
     ready = {place for node in nodes if node.state == "ready" for place in node.places}
     return [
-        say.warning(f"the worker {host} stays down: {info.why.rstrip('.')}. Run {_again(play)} when its host answers")
+        say.warning(t"the worker {host} stays down: {info.why.rstrip('.')}. Run {_again(play)} when its host answers")
         for host, info in play.latest("swarm_workers_group").items()
         if host in play.hosts and info.is_silent and info.aliases & down and info.aliases.isdisjoint(ready)
     ]
@@ -177,7 +178,7 @@ def _why_absent(play: Play, host: str, info: HostInfo, nodes: t.Sequence[Node], 
     if node:
         return f"its node is not in the quorum ({node.role}, {node.state})"
     if was_member and other_swarm.is_alone(info):
-        return f"it is in another swarm, as its only node. {other_swarm.way_out(host, info)}"
+        return say.text(t"it is in another swarm, as its only node. {other_swarm.way_out(host, info)}")
     return info.why if info.is_silent else "it is in another swarm"
 
 
@@ -192,7 +193,7 @@ def _missing_workers(play: Play, plan: WorkersPlan, nodes: t.Sequence[Node], bef
     for host, info in play.latest("swarm_workers_group").items():
         is_elsewhere = info.cluster_id not in ("", plan.through.cluster_id) and host not in excused
         if is_elsewhere and any(machine_of(info, host=host).match(node) >= Match.ADDRESS for node in vacant):
-            causes[host] = f"{other_swarm.describe(host, info)}. {other_swarm.way_out(host, info)}"
+            causes[host] = say.text(t"{other_swarm.describe(host, info)}. {other_swarm.way_out(host, info)}")
         if info.node_id in gone and host not in plan.joining:
             causes.setdefault(
                 host, say.text(t"it has lost its connection to the managers. To find the cause: {CHECK_HEALTH.command}")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.results.info import SwarmInfo
 from ....module_utils.results.manifest import SwarmObjects
@@ -57,7 +58,7 @@ def object_names(source: SwarmObjects | SwarmInfo) -> ObjectNames:
 def status_lines(swarm: HostInfo, before: Baseline) -> list[str]:
     """Describe the objects, nodes and quorum that a manager reports. What is as it should be is a detail."""
     autolock = swarm.facts.cluster and swarm.facts.cluster.autolock
-    quorum = f"quorum: {quorum_line(swarm)}"
+    quorum = say.text(t"quorum: {quorum_line(swarm)}")
     return [
         detail(f"swarm {swarm.cluster_id}, autolock {'on' if autolock else 'off'}"),
         *(_object_line(kind, before.objects.get(kind), now) for kind, now in object_names(swarm.facts).items()),
@@ -73,11 +74,11 @@ def recovery_verdict(cluster_id: str, outcome: str, swarm: HostInfo, *, is_good:
         outcome: Continues "Swarm ID".
         services: A sentence from the check of the applications.
     """
-    lines = [f"Swarm {cluster_id} {outcome}{'' if is_good else ', but has PROBLEMS'}."]
+    lines = [say.text(t"{say.capitalized(say.swarm(cluster_id))} {outcome}{'' if is_good else ', but has PROBLEMS'}.")]
     if swarm.quorum:
         ready = sum(node.state == "ready" for node in swarm.nodes)
         state = f"{ready} of {len(swarm.nodes)} nodes ready, {quorum_summary(swarm.quorum)}."
-        lines.append(f"  {state} {services}".rstrip())
+        lines.append(say.text(t"  {state} {services}").rstrip())
     return lines
 
 
@@ -103,8 +104,9 @@ def _node_lines(nodes: t.Sequence[Node]) -> t.Iterator[str]:
         manager = node.manager
         raft = f", {'leader' if manager.leader else manager.reachability} at {manager.address}" if manager else ""
         state = f"{node.state}, {node.availability}{raft}"
-        line = f"{node.role} {node.name}: {state}"
+        line = t"{node.role} {node.name}: {state}"
         is_sound = node.state == "ready" and (node.is_reachable or not manager)
-        yield detail(line) if is_sound else with_brief(line, {"NODE": node.hostname, "ROLE": node.role, "STATE": state})
+        row = {"NODE": say.node(node.hostname), "ROLE": node.role, "STATE": state}
+        yield detail(line) if is_sound else with_brief(line, row)
     if counted:
         yield detail(f"{len(counted)} workers: ready, active")

@@ -11,6 +11,7 @@ import typing as t
 from ....module_utils import say
 from ....module_utils.engine.quorum import majority
 from ....module_utils.errors import Refused
+from ....module_utils.message import without_remedy
 from ....module_utils.results.repair import RepairResult
 from ...framework.planning.host_info import HostInfos
 from ...framework.planning.swarms import api_host
@@ -37,9 +38,7 @@ class RepairChoice:
     force: bool = False  #: whether it has peers, which are dropped from the quorum
     rejoin: list[str] = dataclasses.field(default_factory=list)  #: managers that get their state from the others
     rescue: str = ""  #: the only manager, which runs on a damaged disk
-    returning: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: hosts that bring_nodes_back joins with fresh state
+    returning: list[str] = dataclasses.field(default_factory=list)  #: hosts that join again with fresh state
     stays_leaderless: bool = False  #: whether too few managers answer for a quorum
 
     @property
@@ -48,7 +47,7 @@ class RepairChoice:
 
 
 def swarm_of(host: str, infos: HostInfos, diagnoses: Diagnoses) -> str:
-    """A host's cluster ID. Without a certificate, it is that of the hosts with the same root CA, or else the only one."""
+    """Return a host's cluster ID. Without a certificate, it is that of the hosts with the same root CA, or else the only one."""
 
     def own(name: str) -> str:
         return (diagnoses[name].cluster_id if name in diagnoses else "") or infos[name].cluster_id
@@ -62,7 +61,7 @@ def swarm_of(host: str, infos: HostInfos, diagnoses: Diagnoses) -> str:
 
 
 def choose(cluster_id: str, infos: HostInfos, diagnoses: Diagnoses) -> RepairChoice:
-    """Decide for one swarm, given the diagnoses of its hosts. Raises Refused."""
+    """Choose the repair of one swarm, given the diagnoses of its hosts. Raises Refused."""
     # A quorum with an expired root CA lasts only as long as its connections, and no node can join it.
     expired = [host for host, found in diagnoses.items() if found.has_expired_root_ca]
     joinable = {host: info for host, info in infos.items() if host not in expired}
@@ -80,14 +79,14 @@ def choose(cluster_id: str, infos: HostInfos, diagnoses: Diagnoses) -> RepairCho
 
 
 def _require_no_host_obstacle(diagnoses: Diagnoses) -> None:
-    reasons = [f"{host}: {found.refusal}" for host, found in diagnoses.items() if found.obstacle == "host"]
+    reasons = [say.text(t"{host}: {found.refusal}") for host, found in diagnoses.items() if found.obstacle == "host"]
     if reasons:
-        raise Refused(ATTEMPTED, ". ".join(reasons), UNCHANGED)
+        raise Refused(ATTEMPTED, say.join(". ", reasons), UNCHANGED)
 
 
 def _require_key(host: str, found: RepairResult) -> None:
     if found.obstacle == "unlock_key":
-        cause = f"{host}: {found.refusal.partition('. ')[0]}"
+        cause = t"{host}: {without_remedy(found.refusal)}"
         raise Refused(ATTEMPTED, cause, "Give its unlock key in swarm_unlock_keys, or the escrow in swarm_escrow_file")
 
 
@@ -103,7 +102,7 @@ def _choose_with_quorum(choice: RepairChoice, infos: HostInfos, managers: Diagno
         is_whole = not found.has_damaged_store and found.obstacle != "state"
         if host == choice.through and len(voters) == 1 and not is_whole:
             if not found.has_damaged_store:
-                raise Refused(ATTEMPTED, f"{host}: {found.refusal}", UNCHANGED)
+                raise Refused(ATTEMPTED, t"{host}: {found.refusal}", UNCHANGED)
             choice.rescue = host
             continue
         if is_whole:
@@ -116,12 +115,13 @@ def _choose_without_quorum(choice: RepairChoice, infos: HostInfos, managers: Dia
     for host, found in managers.items():
         _require_key(host, found)
     usable = {host: found for host, found in managers.items() if found.log_end and not found.refusal}
-    expired = [f"{host}: {found.refusal}" for host, found in managers.items() if found.has_expired_root_ca]
+    refusals = {host: say.text(t"{host}: {found.refusal}") for host, found in managers.items()}
+    expired = [refusals[host] for host, found in managers.items() if found.has_expired_root_ca]
     if not usable and expired:
         remedy = "Its archives have the same root CA. Restart no engine, and deploy the stacks to a new swarm"
-        raise Refused(ATTEMPTED, ". ".join(expired), remedy)
+        raise Refused(ATTEMPTED, say.join(". ", expired), remedy)
     if not usable and managers:
-        raise BeyondRepair(ATTEMPTED, ". ".join(f"{host}: {found.refusal}" for host, found in managers.items()))
+        raise BeyondRepair(ATTEMPTED, say.join(". ", refusals.values()))
     if not usable:
         raise BeyondRepair(ATTEMPTED, "no manager that answers has any swarm state")
     best = max(sorted(usable), key=lambda host: progress(usable[host]))
@@ -146,7 +146,7 @@ def _choose_without_quorum(choice: RepairChoice, infos: HostInfos, managers: Dia
 
 
 def progress(found: RepairResult) -> tuple[int, int, bool]:
-    """A sort key that orders logs as Raft does. Of two equal logs, the undamaged log wins."""
+    """Return a sort key that orders logs as Raft does. Of two equal logs, the undamaged log wins."""
     end = found.log_end
     return (end.term, end.index, not found.has_damaged_store) if end else (0, 0, False)
 
@@ -158,10 +158,10 @@ def _choose_for_worker(choice: RepairChoice, infos: HostInfos, host: str, found:
         choice.workers.append(host)
     elif nodes and found.node_id in nodes and nodes[found.node_id].state == "ready":
         hold = say.module(choice.through, "swarm_hold", f"node={found.node_id}")
-        remedy = say.text(
-            t"Keep its tasks with their data: {hold}. Then run 'docker swarm leave' on {host}. "
-            t"Wait until the swarm lists that node as down, and join it again: ansible-playbook quorate.swarm.bring_nodes_back"
+        remedy = (
+            t"Keep its tasks with their data: {hold}. Then run '{say.command('docker swarm leave')}' on {host}. "
+            t"Wait until the swarm lists that node as down, and join it again: {say.playbook('bring_nodes_back')}"
         )
-        raise Refused(ATTEMPTED, f"{host} still works, but {found.refusal}", remedy)
+        raise Refused(ATTEMPTED, t"{host} still works, but {found.refusal}", remedy)
     else:
         choice.returning.append(host)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rules by which both the health check and the repair ask for diagnoses, and read them."""
+"""Request and read the diagnoses of hosts, for the health check and the repair."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _CLOCK_TOLERANCE = 3600
 
 
 def swarms_of_keys(play: Play) -> dict[str, str]:
-    """For each host, the swarm whose unlock keys it gets. Only the inventory's managers get any."""
+    """Return for each host the swarm whose unlock keys it gets. Only the inventory's managers get any."""
     clusters = {info.cluster_id for info in play.infos.values()} - {""}
     likely = clusters.pop() if len(clusters) == 1 else ANY_SWARM
     managers = set(play.members("swarm_managers_group"))
@@ -26,7 +26,7 @@ def swarms_of_keys(play: Play) -> dict[str, str]:
 
 
 def diagnoses_in(outcomes: t.Mapping[str, Outcome[RepairResult]]) -> Diagnoses:
-    """The diagnoses of the hosts that have swarm state."""
+    """Return the diagnoses of the hosts that have swarm state."""
     return {host: outcome.value for host, outcome in outcomes.items() if outcome.value and outcome.value.role}
 
 

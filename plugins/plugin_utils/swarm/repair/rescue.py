@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.results.repair import RepairResult
 from ....module_utils.workloads.impact import Event, evicted_services, impact_of
@@ -22,7 +23,7 @@ TEMPORARY_MANAGER = "quorate.swarm.temporary-manager"
 
 
 def second_hosts(manager: str, infos: HostInfos, spare: list[str], workloads: Workloads) -> list[str]:
-    """The possible hosts, best first: spare ones in no swarm, then workers whose promotion moves no task off its data."""
+    """Return the possible hosts, best first: spare ones in no swarm, then workers whose promotion moves no task off its data."""
     nodes = {node.id: node for node in infos[manager].nodes if node.state == "ready" and node.role == "worker"}
     found = [host for host in spare if infos[host].state == "inactive" and not infos[host].state_directory.exists]
     for host, info in infos.items():
@@ -34,8 +35,8 @@ def second_hosts(manager: str, infos: HostInfos, spare: list[str], workloads: Wo
     return found
 
 
-def without_second_host(manager: str, found: RepairResult) -> Refused:
-    """The refusal if no second host is available.
+def without_second_host(manager: str, found: RepairResult, again: str = "run again") -> Refused:
+    """Return the refusal if no second host is available.
 
     A raft snapshot can still write the state from memory to disk, after the damaged part.
     """
@@ -43,11 +44,11 @@ def without_second_host(manager: str, found: RepairResult) -> Refused:
         return Refused(
             f"repair {manager} while it runs",
             "its raft store is damaged on disk, and there is no second host. A repair from that disk would lose nothing",
-            f"When its containers may stop, run 'systemctl stop docker.socket docker.service' on {manager}, and run again",
+            t"When its containers may stop, run '{say.command('systemctl stop docker.socket docker.service')}' on {manager}, and {again}",
         )
     return Refused(
         f"repair {manager} while it runs",
         "its raft store is damaged on disk, its memory has the last good copy, and there is no second host to copy it to",
-        f"Do not restart {manager}. Add a host with Docker Engine to the managers' group, and run again. Without one, follow "
-        "'Only one host' in docs/runbooks/repair.md, which writes a snapshot first",
+        t"Do not restart {manager}. Add a host with Docker Engine to the managers' group, and {again}. Without one, follow "
+        t"'Only one host' in docs/runbooks/repair.md, which writes a snapshot first",
     )

@@ -22,6 +22,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.message import (
     reason_of,
     severity_of,
     walk,
+    without_remedy,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.message_json import pack, unpack
 
@@ -75,6 +76,13 @@ def test_a_name_is_not_capitalized():
 def test_the_reason_of_an_error_is_its_cause_and_its_remedy():
     assert reason_of(str(Refused("use a: b", "it is full.", "Free space"))) == "it is full. Free space."
     assert reason_of("Could not connect: refused") == "Could not connect: refused"
+
+
+def test_an_error_without_its_remedy_keeps_all_sentences_of_its_cause():
+    error = str(Refused("use a: b", "it is full. It has 3 GB.", "Free space"))
+    assert without_remedy(error) == "Could not use a: b: it is full. It has 3 GB"
+    assert without_remedy(reason_of(error).rstrip(". ")) == "it is full. It has 3 GB"
+    assert without_remedy("No key. None at all.") == "No key. None at all"
 
 
 def test_a_result_has_plain_strings_from_which_the_messages_return():

@@ -34,3 +34,8 @@ ENGINE_DATABASES = ("volumes/metadata.db", "buildkit/*.db")
 
 #: Added to swarm_backup_directory, it names the directory with the archive of the last recovery point.
 POINT_DIRECTORY_SUFFIX = ".recovery-point"
+
+
+def point_directory(backup_directory: str) -> str:
+    """Return where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
+    return backup_directory.rstrip("/") + POINT_DIRECTORY_SUFFIX

@@ -251,9 +251,8 @@ class NewPoint:
 
     def _saved_images(self) -> t.Iterator[SavedImage]:
         for image in self.images.images.values():
-            if found := next(
-                (stored for stored in self.results[image.node_ids[0]].images if stored.id == image.id), None
-            ):
+            saved = self.results[image.node_ids[0]].images
+            if found := next((stored for stored in saved if stored.id == image.id), None):
                 yield dataclasses.replace(
                     image, snapshot=found.snapshot, size=found.size, store=self.store_of(image.node_ids[0])
                 )

@@ -10,6 +10,7 @@ import dataclasses
 from ....module_utils import say
 from ....module_utils.engine.services.storage import BACKUP
 from ....module_utils.errors import Refused
+from ....module_utils.file_names import point_directory
 from ....module_utils.moment import moment_text
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
@@ -18,7 +19,6 @@ from ...stores.archives.sheet.facts import SwarmFacts
 from ...stores.points.point.manifest import Point
 from ...stores.points.runs import Run, overlap, this_run
 from ...stores.points.sources.settings import Selector
-from ...stores.points.sources.swarm_data import point_directory
 from ...swarm.applications.check import Expected
 from ...swarm.applications.phases import add_application_check
 from .copy_lines import plan_lines

@@ -13,12 +13,12 @@ import posixpath
 
 from ....module_utils import say
 from ....module_utils.archive.manifest import cluster_of_name
+from ....module_utils.file_names import point_directory
 from ....module_utils.listing import abridged, counted
 from ....module_utils.results.info import HeldArchive, HeldState
 from ...framework.planning.lines import to_do
 from ...framework.planning.plan import Plan, Play
 from ...framework.settings.listed_workers import is_listed_worker
-from ...stores.points.sources.swarm_data import point_directory
 
 #: Two hosts that mount one file see the same time of its last change, though some protocols round it to seconds.
 _SAME_FILE_SECONDS = 1

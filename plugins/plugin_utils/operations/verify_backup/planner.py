@@ -356,8 +356,7 @@ def _report_team(play: Play, team: Team, levels: t.Mapping[str, str], summary: V
     points = _point_verification(play, team)
     if points:
         results = [
-            dataclasses.replace(verification, path=points.archives.get(verification.path, verification.path))
-            for verification in results
+            dataclasses.replace(result, path=points.archives.get(result.path, result.path)) for result in results
         ]
     level = _lowest(levels[host] for host in team.trusted)
     title = headline(results, level) if results else "No archive was tested"
@@ -396,9 +395,8 @@ def _add_metrics(
     groups: dict[tuple[str, str, str], list[Verification]] = {}
     for result in verified:
         site = play.for_host(result.host).shared
-        groups.setdefault((site.swarm_metrics_host, site.swarm_metrics_directory, levels[result.host]), []).append(
-            result
-        )
+        key = site.swarm_metrics_host, site.swarm_metrics_directory, levels[result.host]
+        groups.setdefault(key, []).append(result)
     for results in groups.values():
         host = results[0].host
         summary.add_metrics(play.for_host(host).shared, _metrics(results, levels[host], play.now))

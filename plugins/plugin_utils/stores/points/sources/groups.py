@@ -48,6 +48,7 @@ class NodeGroups:
     Attributes:
         notes: Where they deviate from the settings.
         failures: The settings that cannot be followed.
+        excludes: The patterns of the paths that each copy leaves out, by the key of its item.
     """
 
     def __init__(
@@ -56,6 +57,7 @@ class NodeGroups:
         settings: t.Mapping[str, ServiceSettings],
         items: t.Sequence[DataItem],
         wanted: t.Sequence[DataItem],
+        exclusion: Exclusion,
     ) -> None:
         self._swarm = swarm
         self._settings = settings
@@ -75,9 +77,9 @@ class NodeGroups:
         if live:
             self.groups.append(BackupGroup("live", live))
         self.groups += _pause_groups([item for item in rest if not self._is_live(item)])
+        self.excludes = {item.key: self._excludes(item, exclusion) for item in wanted}
 
-    def excludes(self, item: DataItem, exclusion: Exclusion) -> list[str]:
-        """Return the patterns of the paths that the copy of a wanted item leaves out."""
+    def _excludes(self, item: DataItem, exclusion: Exclusion) -> list[str]:
         if item.data in self._dumped:
             exclusion.note_dump(item)
             return []

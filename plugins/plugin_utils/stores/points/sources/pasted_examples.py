@@ -37,12 +37,6 @@ def recipe_for(command: Command, script: str) -> str:
     return _EXAMPLES.get((command, _digest(script)), "") if script else ""
 
 
-def recipe_for_dump(dump: str, restore: str) -> str:
-    """Return the recipe whose example had both commands; empty if none had."""
-    recipe = recipe_for("dump", dump)
-    return recipe if recipe == recipe_for("restore", restore) else ""
-
-
 def _digest(script: str) -> str:
     """Identify a script, whatever its comments and layout are, and the path of its SQLite database."""
     lines = (line for line in script.replace("\\\n", " ").splitlines() if not line.lstrip().startswith("#"))
@@ -87,14 +81,18 @@ def guarded(restore: str, *, is_pgdata_known: bool) -> str:
     return "\n".join(f"(eval {shlex.quote(part)})" for part in (before, restore, after) if part)
 
 
-def replaced_note(service: str, recipe: str) -> str:
-    return (
+def review_dump(service: str, chosen: str, dump: str, restore: str) -> tuple[str, str]:
+    """Return the recipe that replaces a service's commands, and a warning. Each is empty if there is none."""
+    recipe = recipe_for("dump", dump)
+    if not recipe or recipe != recipe_for("restore", restore) or chosen not in ("", recipe):
+        return "", _edited_note(service, dump, restore)
+    return recipe, (
         f"Service {service} has the example commands of release 1.0.0, so the recipe {recipe} was used instead. "
         f"Replace the commands with the label {BACKUP}.recipe={recipe}"
     )
 
 
-def edited_note(service: str, dump: str, restore: str) -> str:
+def _edited_note(service: str, dump: str, restore: str) -> str:
     """Return a warning for commands that are like an example; empty for any others."""
     if "sqlite3" in dump and ".backup" in dump and "tar " not in dump:
         recipe = "sqlite"

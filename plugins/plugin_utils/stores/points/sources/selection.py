@@ -27,7 +27,7 @@ from .hidden_volumes import HiddenVolume, find_hidden_volumes
 from .network_storage import readers
 from .read_only import NAME_IT, ReadOnlyMounts
 from .services import Service
-from .settings import Selector, ServiceSettings, overrides_of
+from .settings import Selector, ServiceSettings
 from .swarm_data import PRIVATE, DataItem, SwarmData
 
 _DELETED = "its directory was deleted"
@@ -59,8 +59,7 @@ class DataSelection:
         self.settings: dict[str, ServiceSettings] = {}
         for name, service in swarm.services.items():
             label = service.spec["Labels"].get(BACKUP)
-            given = {**service.facts.settings, **overrides_of(site.swarm_data_services, name)}
-            self.settings[name] = ServiceSettings.of(name, label, given)
+            self.settings[name] = ServiceSettings.of(name, label, service.facts.settings, site.swarm_data_services)
         self.notes = [
             settings.note
             for name, settings in self.settings.items()
@@ -346,11 +345,11 @@ class DataSelection:
         exclusion = Exclusion(self.swarm, self.settings, self._site.swarm_data_exclude)
         for node_id in self.swarm.facts:
             if wanted[node_id]:
-                found = NodeGroups(self.swarm, self.settings, items[node_id], wanted[node_id])
+                found = NodeGroups(self.swarm, self.settings, items[node_id], wanted[node_id], exclusion)
                 groups[node_id] = found.groups
                 self.notes += found.notes
                 self.failures += found.failures
-                self.excludes.update((item.key, found.excludes(item, exclusion)) for item in wanted[node_id])
+                self.excludes.update(found.excludes)
         self.notes += exclusion.notes
         self.failures += exclusion.failures
         # A bad pattern that only concerns optional copies must not fail the backup.

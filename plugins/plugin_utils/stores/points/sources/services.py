@@ -138,6 +138,12 @@ class MountIndex:
         candidates = (self._mounts[position] for position in positions)
         return [(service, mount) for service, mount in candidates if service.mount_names(mount, data, node, None)]
 
+    def uses_of(self, data: LocalData, node: Node) -> t.Iterator[tuple[Service, Json, Use]]:
+        """Yield the mounts of naming(), each with the slots that use the data on that node."""
+        for service, mount in self.naming(data, node):
+            slots = [slot for slot in service.slots_on(node.id) if service.mount_names(mount, data, node, slot)]
+            yield service, mount, service.use_of(mount, slots)
+
     def near(self, data: LocalData, node: Node) -> list[Service]:
         """Return the services that name the data, and those that may bind a path above or below it."""
         found = [service for service, dummy in self.naming(data, node)]

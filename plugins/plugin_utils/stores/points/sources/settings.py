@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE, BOOLEANS_TRUE
 
+from .....module_utils.encoding import Json
 from .....module_utils.engine.services.storage import BACKUP, BACKUP_SETTINGS, LocalData, is_named
 from .....module_utils.errors import Refused
 from .....module_utils.parsing.lists import parse_list
@@ -79,8 +80,9 @@ class ServiceSettings:
     problem: str = ""  #: why it cannot be backed up as configured
 
     @classmethod
-    def of(cls, name: str, label: str | None, given: t.Mapping[str, t.Any]) -> ServiceSettings:
-        """Parse the label quorate.swarm.backup, and the settings by name."""
+    def of(cls, name: str, label: str | None, given: Json, services: Json | None = None) -> ServiceSettings:
+        """Parse the label quorate.swarm.backup, and the settings by name. An entry in `services` overrides them."""
+        given = {**given, **overrides_of(services or {}, name)}
         recipe = str(given.get("recipe") or "").strip().lower()
         if label is None:
             is_selected = True if recipe else None
@@ -92,14 +94,11 @@ class ServiceSettings:
         method = str(given.get("method") or ("dump" if dump or recipe else "pause")).strip().lower()
         note = ""
         if method == "dump" and dump:
-            example = pasted_examples.recipe_for_dump(dump, restore)
-            if example and recipe in ("", example):
+            example, note = pasted_examples.review_dump(name, recipe, dump, restore)
+            if example:
                 recipe = example
                 dump = ""
                 restore = ""
-                note = pasted_examples.replaced_note(name, example)
-            else:
-                note = pasted_examples.edited_note(name, dump, restore)
         dumps_by_recipe = method == "dump" and recipe in RECIPES and not dump
         if dumps_by_recipe and pasted_examples.recipe_for("restore", restore):
             restore = ""  # it cannot read the recipe's dump

@@ -21,7 +21,7 @@ from .....module_utils.engine.services import storage
 from .....module_utils.engine.services.placement import qualifies
 from .....module_utils.engine.services.storage import LocalData
 from .....module_utils.errors import Refused
-from .....module_utils.file_names import POINT_DIRECTORY_SUFFIX
+from .....module_utils.file_names import point_directory
 from .....module_utils.parsing.lists import parse_list
 from .....module_utils.results.data_info import DataInfo
 from .....module_utils.results.storage_info import StorageInfo
@@ -36,11 +36,6 @@ from .settings import Selector
 _NETWORK_VOLUME = "network volume"
 _NETWORK_PATH = "network file system"
 PRIVATE = "it has the swarm's state or archives, which the workers must not be able to read"
-
-
-def point_directory(backup_directory: str) -> str:
-    """Return where a manager keeps the raft archive of its last recovery point, apart from the archives of backup."""
-    return backup_directory.rstrip("/") + POINT_DIRECTORY_SUFFIX
 
 
 @dataclasses.dataclass(frozen=True)
@@ -296,11 +291,12 @@ class SwarmData:
         is_local = False
         if path and not obstacle:
             obstacle = self._obstacle_of_path(node, path)
-        for service, mount in self.mounts.naming(data, node):
-            slots = [slot for slot in service.slots_on(node.id) if service.mount_names(mount, data, node, slot)]
-            uses.append(service.use_of(mount, slots))
+        for service, mount, use in self.mounts.uses_of(data, node):
+            uses.append(use)
             obstacle = obstacle or (ANONYMOUS if storage.is_anonymous(mount) else "")
             alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
-            is_local |= bool(storage.local_data(alone, policy, values=service.values(node, next(iter(slots), None))))
+            is_local |= bool(
+                storage.local_data(alone, policy, values=service.values(node, next(iter(use.slots), None)))
+            )
         is_declared = storage.is_named(data.source, (*policy.disposable, *policy.shared))
         return DataItem(node, data, uses, obstacle, is_declared or (bool(uses) and not is_local), [], path)

@@ -109,7 +109,7 @@ class Catalog:
     """The recovery points of a repository. Every method raises SwarmError."""
 
     def __init__(self, repository: Repository, *, needs_all_points: bool = False) -> None:
-        """With `needs_all_points`, an unreadable snapshot is an error, as it must be when the newest point is chosen."""
+        """Require restic. `needs_all_points` makes an unreadable snapshot an error, for choosing the newest point."""
         require_restic(where="the controller")
         self.repository = repository
         self._needs_all_points = needs_all_points

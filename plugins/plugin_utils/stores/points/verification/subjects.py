@@ -22,7 +22,7 @@ class Subjects:
 
     @classmethod
     def of(cls, options: VerifyBackupOptions, is_set: t.Callable[[str], bool]) -> Subjects:
-        """Return the subjects. `is_set` tells whether a shared variable has a value."""
+        """Derive what is tested from the settings. `is_set` tells whether a shared variable has a value."""
         is_narrow = bool(options.data_select) or is_set("swarm_recovery_point")
         is_asked = bool(options.data or options.read_parts) or is_narrow or is_set("swarm_data_use_copy")
         names_archive = is_set("swarm_archive")

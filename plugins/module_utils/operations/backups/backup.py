@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequence of one manager's backup: guards, copy, archive and retention."""
+"""Back up one manager: check, copy its state, write the archive and apply retention."""
 
 from __future__ import annotations
 
@@ -19,13 +19,7 @@ from ...archive.retention import rules_of, series_of
 from ...engine.model import Node
 from ...engine.quorum import quorum_health, stop_warnings
 from ...engine.survey import survey, wait_until_settled
-from ...errors import (
-    BadArchive,
-    NotAManager,
-    Refused,
-    SwarmError,
-    Unsettled,
-)
+from ...errors import BadArchive, NotAManager, Refused, SwarmError, Unsettled
 from ...listing import mebibytes_text
 from ...module import Host
 from ...moment import moment_text
@@ -52,15 +46,13 @@ from .source import BackupSource
 from .state_copy import check_copy, copy_cold, copy_hot, write_settling_entry
 from .step_down import step_down_through
 
+_NO_ARCHIVE = "There is no archive either: {}"
+
 
 def _with_outcome(resume_error: SwarmError, outcome: str, **details: t.Any) -> SwarmError:
     """Add the outcome of the backup to an error that occurred after the restart."""
-    return SwarmError(
-        resume_error.attempted,
-        resume_error.cause,
-        say.join(". ", filter(None, (resume_error.remedy, outcome))),
-        **details,
-    )
+    remedy = say.join(". ", filter(None, (resume_error.remedy, outcome)))
+    return SwarmError(resume_error.attempted, resume_error.cause, remedy, **details)
 
 
 class Backup:
@@ -111,7 +103,7 @@ class Backup:
         self._require_room()
         if self.is_cold:
             require_engine_service(self.host)
-            require_startable(self.host, attempted=f"stop the manager {node.name} for a backup")
+            require_startable(self.host, attempted=say.text("stop the manager {} for a backup", node.name))
             self._check_workloads()
             leads_others = membership(nodes, node.id) == "leader" and quorum_health(nodes).managers > 1
             self._steps_down = leads_others and self.params["leader"] == "step_down"
@@ -128,15 +120,13 @@ class Backup:
             sizes = [archive.size for archive in list_archives(self.directory)] if self.directory.is_dir() else []
             if not sizes or "needed" not in error.details:
                 raise
-            remedy = (
-                f"{error.remedy}. The archives in {self.directory} take {mebibytes_text(sum(sizes))}. "
-                "If you delete old ones, also set backup_keep to a smaller number"
-            )
-            raise Refused(error.attempted, error.cause, remedy, **error.details) from error
+            error.remedy += f". The archives in {self.directory} take {mebibytes_text(sum(sizes))}. "
+            error.remedy += "If you delete old ones, also set backup_keep to a smaller number"
+            raise
 
     def _require_may_stop(self, nodes: t.Sequence[Node], node: Node) -> None:
         """Refuse a stop that would overlap with another run, or cost the quorum."""
-        attempted = f"stop the manager {node.name} for a backup"
+        attempted = say.text("stop the manager {} for a backup", node.name)
         refusal = run_in_progress(attempted, nodes, self.engine.services(), time.time())
         if refusal:
             raise refusal
@@ -145,23 +135,19 @@ class Backup:
             self.host.warn(doubt)
 
     def _settled_nodes(self) -> tuple[Node, ...]:
-        try:
-            return wait_until_settled(self.engine, timeout=self.params[self._settle_option])
-        except Unsettled as error:
-            remedy = error.remedy.replace("wait_timeout", self._settle_option)
-            raise Unsettled(error.attempted, error.cause, remedy, **error.details) from error
+        return wait_until_settled(self.engine, timeout=self.params[self._settle_option], option=self._settle_option)
 
     def _check_workloads(self) -> None:
         """Read what runs on this manager, and refuse a stop that would separate a task from its data."""
         self.workloads = OwnWorkloads(self.host, self.source.node)
         self._resumption = Resumption(self.host, self.source, self.workloads)
-        self.workloads.impact.require_data_stays(f"stop the manager {self.source.node.name} for a backup")
+        self.workloads.impact.require_data_stays(say.text("stop the manager {} for a backup", self.source.node.name))
 
     def run(self) -> BackupResult:
-        """Make the backup that was prepared.
+        """Make the backup. Call prepare() first.
 
         Raises:
-            SwarmError: What went wrong. The engine was started again before.
+            SwarmError: The backup failed. A stopped engine has been started again.
         """
         self.state.remove_leftovers()
         released = release_leftovers(self.engine, timeout=self.params["wait_timeout"], here=self.source.node.id)
@@ -180,9 +166,7 @@ class Backup:
             if self.workloads.needs_resuming and self.engine.answers():
                 resume_error = self._resume()
                 if resume_error is not None and resume_error is not error.__cause__:
-                    raise _with_outcome(
-                        resume_error, say.text("There is no archive either: {}", error)
-                    ) from resume_error
+                    raise _with_outcome(resume_error, say.text(_NO_ARCHIVE, error)) from resume_error
             raise
 
     def _step_down(self) -> None:
@@ -191,7 +175,7 @@ class Backup:
             wait_for(
                 lambda: membership(self.engine.nodes(), self.source.node.id),
                 lambda standing: standing == "follower",
-                attempted=f"confirm that {self.source.node.name} is a reachable follower",
+                attempted=say.text("confirm that {} is a reachable follower", self.source.node.name),
                 timeout=self.params["wait_timeout"],
                 tolerate=TRANSIENT,
             )
@@ -266,7 +250,7 @@ class Backup:
                 if problems:
                     raise BadArchive(
                         f"find the swarm in the copy of {self.state.path}",
-                        "; ".join(problems),
+                        say.join("; ", problems),
                         "Run again; if the error persists, back up another manager",
                         problems=problems,
                     )
@@ -274,16 +258,14 @@ class Backup:
             resume_error = self._resume()
             if resume_error is None:
                 raise
-            raise _with_outcome(
-                resume_error, say.text("There is no archive either: {}", error), downtime=downtime
-            ) from resume_error
+            raise _with_outcome(resume_error, say.text(_NO_ARCHIVE, error), downtime=downtime) from resume_error
         if resume_error is not None:
             outcome = f"The backup itself succeeded: the archive {written.path} is good"
             raise _with_outcome(resume_error, outcome, archive=str(written.path), downtime=downtime) from resume_error
         return written
 
     def _resume(self) -> SwarmError | None:
-        """After a cold copy, bring the manager and its workloads back. Returns the error if that failed."""
+        """Bring the manager and its workloads back after a cold copy. Returns the error if that failed."""
         return self._resumption.run() if self.is_cold else None
 
     def _manifest(self, facts: StateFacts) -> dict[str, t.Any]:

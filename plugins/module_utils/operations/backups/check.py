@@ -167,7 +167,7 @@ def _raft_info(found: OpenedArchive, *, read_specs: bool) -> ArchiveInfo:
 def open_in_work_folder(
     path: Path, *, unlock_keys: t.Collection[bytes], folder: Path, at: str | None = None
 ) -> t.Iterator[OpenedArchive]:
-    """Open an archive in a folder of its own, which is removed at the end. See open_archive()."""
+    """Open an archive in a temporary folder, which is removed at the end. See open_archive()."""
     with tempfile.TemporaryDirectory(prefix="quorate-swarm-", dir=folder) as work:
         archive = verification.verify(path, allow_missing_manifest=True, room=shutil.disk_usage(work).free)
         found = open_archive(archive, Path(work, "swarm"), unlock_keys=unlock_keys, at=at)

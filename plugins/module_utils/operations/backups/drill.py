@@ -148,7 +148,7 @@ class Drill:
         try:
             return self._lone.take_over(self._facts)
         except EngineError as error:
-            if _EXTERNAL_CA_UNREACHABLE not in error.cause:
+            if _EXTERNAL_CA_UNREACHABLE not in error.details.get("message", ""):
                 raise
         with self._steps.step("continue without the external CA"):
             self._lone.wait_until_leading(self._facts.node_id)
@@ -170,7 +170,7 @@ class Drill:
             )
 
     def _name_local_address(self) -> None:
-        """Set the engine's local address.
+        """Write the engine's local address into docker-state.json.
 
         It would otherwise look up the route to the manager that it joined, which does not exist here.
 
@@ -220,7 +220,7 @@ class Drill:
 
 
 def addresses_of(facts: StateFacts) -> set[str]:
-    """The addresses that an engine needs on its host to start from a state directory. Its data path may name a device."""
+    """Return the addresses that an engine needs on its host to start from a state directory. Its data path may name a device."""
     known = [facts.docker_state.get(name) for name in ("LocalAddr", "AdvertiseAddr", "ListenAddr", "DataPathAddr")]
     found = {host_of(address) for address in [facts.address, *known] if address}
     return {address for address in found if _is_specific_address(address)}

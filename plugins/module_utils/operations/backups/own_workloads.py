@@ -46,7 +46,7 @@ class OwnWorkloads:
         hold(self._host.engine, self.impact, timeout=self._host.params["wait_timeout"])
 
     def note_stop(self) -> None:
-        """Note that the outage begins."""
+        """Record the time at which the engine is stopped."""
         self._stopped_at = time.time()
 
     def resume_containers(self) -> None:

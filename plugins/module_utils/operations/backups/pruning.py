@@ -12,6 +12,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...archive.listing import is_same_manager, list_archives
 from ...archive.manifest import is_unchanged, time_of_name
 from ...archive.retention import UNRECORDED, Pruning, plan_pruning
@@ -51,7 +52,7 @@ def prune(new: ArchiveFacts, rules: t.Mapping[str, int], *, all_series: bool = F
             Path(path).unlink()
         _remove_dead_partials(directory)
     except OSError as error:
-        raise SwarmError(f"remove old archives of {directory}", str(error), "Check the permissions") from error
+        raise SwarmError(f"remove old archives of {directory}", say.quoted(error), "Check the permissions") from error
     return dataclasses.replace(planned, removed=removed)
 
 

@@ -7,15 +7,8 @@ from __future__ import annotations
 
 import contextlib
 
-from ...errors import (
-    Locked,
-    NotAManager,
-    QuorumLost,
-    SwarmError,
-    Unreachable,
-    Unsettled,
-    WrongKey,
-)
+from ... import say
+from ...errors import Locked, NotAManager, QuorumLost, SwarmError, Unreachable, Unsettled, WrongKey
 from ...module import Host
 from ...wait import wait_for
 from ...workloads.node_rules import membership
@@ -68,8 +61,8 @@ class Resumption:
         def waiting() -> list[str]:
             local = self.host.engine.local_state()
             if local.state == "error":  # the engine retries after some errors
-                remedy = "Fix the cause, then restart the engine"
-                raise Unsettled("start the manager", f"its engine reports: {local.error}", remedy)
+                cause = say.text("its engine reports: {}", say.quoted(local.error))
+                raise Unsettled("start the manager", cause, "Fix the cause, then restart the engine")
             if not self.source.unlock_key and local.state == "locked":
                 raise Locked("unlock this manager", "autolock was switched on meanwhile", _UNLOCK)
             self._unlock()
@@ -84,7 +77,7 @@ class Resumption:
         wait_for(
             waiting,
             lambda names: not names,
-            attempted=f"confirm that {self.source.node.name} is ready and reachable after its start",
+            attempted=say.text("confirm that {} is ready and reachable after its start", self.source.node.name),
             timeout=self.host.params["wait_timeout"],
             sleep=0.2,
             tolerate=TRANSIENT,

@@ -1,17 +1,15 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The manager that is backed up: its identity and its unlock key."""
+"""Fetch and verify the unlock key of the manager that is backed up."""
 
 from __future__ import annotations
 
 import time
 
+from ... import say
 from ...engine.model import Cluster, Node
-from ...errors import (
-    Refused,
-    WrongKey,
-)
+from ...errors import Refused, WrongKey
 from ...file_names import NODE_KEY
 from ...module import Host
 from ...raft.crc32c import require_crc32c
@@ -46,8 +44,10 @@ class BackupSource:
             if escrowed is not None and fingerprint not in escrowed:
                 raise Refused(
                     "back up this manager",
-                    f"the escrow does not hold the current unlock key {fingerprint}, without which neither this manager nor "
-                    "the archive can be opened",
+                    say.text(
+                        "the escrow does not hold the current unlock key {}, without which neither this manager nor the archive can be opened",
+                        say.key(fingerprint),
+                    ),
                     "To escrow it, run quorate.swarm.rotate_unlock_key, with rotate_unlock_key_policy set to never to keep "
                     "the key",
                     unlock_key_fingerprint=fingerprint,

@@ -16,7 +16,7 @@ from ...workloads.archived_servers import archived_servers
 
 
 def archived_specs(archive: OpenedArchive) -> ArchivedSpecs:
-    """Of the variables of a service, which may be secret, only those that say where its data is are returned."""
+    """Read the nodes and services of an archive. Variables may be secret, so only those that locate data are returned."""
     keys = raft_keys(parse_node_key((archive.copy / NODE_KEY).read_bytes()), archive.unlock_key)
     stored = stored_workloads(archive.copy, keys)
     environments = {}

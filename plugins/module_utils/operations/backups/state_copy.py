@@ -11,12 +11,8 @@ import shutil
 import time
 from pathlib import Path
 
-from ...errors import (
-    BadArchive,
-    DaemonFailed,
-    SwarmError,
-    WrongKey,
-)
+from ... import say
+from ...errors import BadArchive, DaemonFailed, SwarmError, WrongKey
 from ...host.critical import uninterrupted
 from ...host.disk import reserve_space
 from ...module import Host
@@ -40,7 +36,7 @@ def write_settling_entry(host: Host, source: BackupSource, *, timeout: float) ->
     wal.wait_for_entry(
         host.state.path,
         marker + 1,
-        attempted=f"replicate raft entry {marker + 1} to the manager {source.node.name}",
+        attempted=say.text("replicate raft entry {} to the manager {}", marker + 1, source.node.name),
         timeout=timeout,
         remedy="This manager does not follow the leader: back up another one",
     )
@@ -80,7 +76,7 @@ def copy_cold(host: Host, source: BackupSource, copy: Path, workloads: OwnWorklo
                 reserve_space(reserved, _ROOM_TO_START)
             except OSError as error:
                 remedy = "Nothing was stopped. Fix this, then run again"
-                raise SwarmError(attempted, str(error), remedy) from error
+                raise SwarmError(attempted, say.quoted(error), remedy) from error
         source.verify_key()  # it may have been rotated since the checks
         remove_copy = f"rm -rf {shlex.quote(str(copy.parent))}"  # it may have filled the disk
         host.daemon.arm(seconds=host.params["dead_man_timeout"], undo=[remove_copy])
@@ -100,7 +96,7 @@ def copy_cold(host: Host, source: BackupSource, copy: Path, workloads: OwnWorklo
             # An engine does not start on a full disk, and it may be the copy that has filled it.
             shutil.rmtree(copy.parent, ignore_errors=True)
             if isinstance(error, OSError):
-                raise SwarmError(attempted, str(error), "Fix this, then run again") from error
+                raise SwarmError(attempted, say.quoted(error), "Fix this, then run again") from error
             raise
         finally:
             with host.steps.step("start"):
@@ -123,7 +119,7 @@ def check_copy(host: Host, source: BackupSource, copy: Path, marker: int) -> Sta
             attempted,
             f"it belongs to node {facts.node_id} of swarm {facts.cluster_id}, not to {source.node.id} of "
             f"{source.cluster.id}",
-            "Set state_directory to this engine's state directory",
+            say.text("Set {} to this engine's state directory", say.option("state_directory")),
         )
     if facts.key_is_current is False:
         cause = "the unlock key changed during the backup, so the key file and the raft store do not match"

@@ -10,7 +10,7 @@ from ...module import Host
 
 
 def step_down_through(peer_docker_host: str, host: Host, node: Node, *, check: bool) -> None:
-    """Do what swarm_node with `step_down` does on the peer: a demoted manager cannot promote itself again.
+    """Hand the leadership over through another manager's API, because a demoted manager cannot promote itself again.
 
     With `check`, only the guards run. Raises SwarmError.
     """

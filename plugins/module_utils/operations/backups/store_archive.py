@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...archive.manifest import cluster_of_name
 from ...archive.places import Directory, Place
 from ...archive.retention import Pruning, archive_copies, keep_rules, plan_pruning, series_of
@@ -18,7 +19,7 @@ from ...results.archive_copy import ArchiveCopyResult
 
 
 def checksum_of(host: Host, archive: Path) -> str:
-    """SHA-256 of the archive on this host.
+    """Return the SHA-256 of the archive on this host.
 
     Raises:
         Refused: Its file name is not an archive name, which identifies the swarm.
@@ -68,7 +69,7 @@ def _password_groups(place: Place, name: str) -> list[list[str]] | None:
 
 
 def _sheet_text(host: Host) -> str:
-    """The text of the recovery sheet in the module's options.
+    """Return the text of the recovery sheet in the module's options.
 
     A suboption would make Ansible crash on a value that is no dictionary, so the key is checked here.
     """
@@ -85,7 +86,7 @@ def _verify(place: Place, name: str, checksum: str) -> None:
         raise CopyFailed(
             f"verify the copy of {name}",
             f"the stored copy has SHA-256 {found}, and the archive has {checksum}",
-            "Check the storage. For a restic repository, run restic check --read-data",
+            say.text("Check the storage. For a restic repository, run {}", say.command("restic check --read-data")),
         )
 
 
@@ -96,10 +97,13 @@ def _prune(host: Host, place: Place, name: str, rules: t.Mapping[str, int]) -> P
     series, gap = place.series(cluster_of_name(name))
     pruning = plan_pruning(series, name, rules, all_series=bool(host.params.get("prune_all_series")))
     if gap:
-        remedy = "Run restic check. If that file in snapshots/ is damaged, replace it or move it out of the repository"
+        remedy = say.text(
+            "Run {}. If that file in snapshots/ is damaged, replace it or move it out of the repository",
+            say.command("restic check"),
+        )
         if pruning.removed:
             raise CopyFailed(
-                "apply retention", f"the copy is stored and verified, but nothing was removed: {gap}", remedy
+                "apply retention", say.text("the copy is stored and verified, but nothing was removed: {}", gap), remedy
             )
         host.warn(f"{gap}. {remedy}.")
     if pruning.removed:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gather the facts by which the applications are judged, and wait for services to run."""
+"""Gather the facts for the health checks of applications, and wait for services to run."""
 
 from __future__ import annotations
 

@@ -52,7 +52,7 @@ def engine_setup(host: Host) -> EngineSetup:
 
 
 def _config_networks(engine: Engine) -> dict[str, list[str]] | None:
-    """See EngineSetup.networks. A manager without a leader may not answer."""
+    """Return the creation options of each config-only network. None if the engine does not answer, as without a leader."""
     try:
         listed = engine.call("GET", "/networks", attempted="list the networks of this host", timeout=QUICK)
     except SwarmError:
@@ -76,7 +76,7 @@ def _creation_options(network: Json) -> list[str]:
 
 
 def _defined_volumes(engine: Engine) -> dict[str, str] | None:
-    """See EngineSetup.volumes. Their options may have a password."""
+    """Return the driver of each named volume that is not plain local storage. Its options may contain a password."""
     try:
         shared = shared_storage(engine)
         listed = volumes_of(engine)
@@ -86,13 +86,13 @@ def _defined_volumes(engine: Engine) -> dict[str, str] | None:
 
 
 def _shares() -> list[str]:
-    """See EngineSetup.shares. A name that is not valid UTF-8 can be in neither a spec nor a result."""
+    """List the mount points of network file systems, without names that are not valid UTF-8: no spec can contain those."""
     points = [str(point) for point, kind in mount_points().items() if is_network_file_system(kind) or kind == "autofs"]
     return sorted(point for point in points if point != "/" and point.isprintable())
 
 
 def _open_files(host: Host, settings: Json) -> Limit | None:
-    """Containers inherit the limit with which containerd was started. Its process has raised its own soft limit since."""
+    """Return the containers' limit of open files: the configured one, or that of containerd before it raised its own."""
     if configured := settings.get("default-ulimits", {}).get("nofile"):
         return Limit(configured["Soft"], configured["Hard"])
     if not host.daemon.systemd:
@@ -108,7 +108,7 @@ def _open_files(host: Host, settings: Json) -> Limit | None:
 
 
 def engine_uses(engine: Engine) -> dict[str, EngineUse]:
-    """What each service takes from its engine, by name. The engine must be a manager."""
+    """Return what each service takes from its engine, by name. The engine must be a manager."""
     nodes = [SchedulerNode.from_api(entry) for entry in engine.node_objects()]
     networks = {network["Id"]: network for network in engine.networks()}
     return {service["Spec"]["Name"]: engine_use(service["Spec"], nodes, networks) for service in engine.services()}

@@ -19,6 +19,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...data.containers.image_store import image_store, unused_store
 from ...encoding import Json
 from ...engine.client import Engine
@@ -221,7 +222,7 @@ def storage_subset(host: Host, found: Survey) -> HostStorage | None:
     try:
         return read_storage(host)
     except OSError as error:
-        raise SwarmError("read the volumes", str(error), "Run the task with become") from error
+        raise SwarmError("read the volumes", say.quoted(error), "Run the task with become") from error
 
 
 def data_subset(host: Host, is_manager: bool) -> DataInfo:
@@ -230,7 +231,7 @@ def data_subset(host: Host, is_manager: bool) -> DataInfo:
     try:
         return data_facts(host.engine, is_manager, host.state.path.parent)
     except PermissionError as error:
-        raise SwarmError("read the volumes", str(error), "Run the task with become") from error
+        raise SwarmError("read the volumes", say.quoted(error), "Run the task with become") from error
 
 
 def setup_subset(host: Host) -> EngineSetup:
@@ -330,7 +331,7 @@ def node_facts(found: Survey) -> OwnNode:
         is_manager=is_manager,
         local_node_state=local.local_node_state,
         is_leader=is_leader,
-        error=local.error or error,
+        error=say.quoted(local.error) if local.error else error,
         remote_managers=[RemoteManager(node_id, address) for node_id, address in local.remote_managers],
     )
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Look into the mounts of this host's containers, for what the specs of services do not show."""
+"""Inspect the mounts of this host's containers for data that the specs of services do not show."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def anonymous_mounts(
 
 
 def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
-    """Examine the read-only bind mounts of tasks, and their files in system directories."""
+    """Say for each read-only bind mount of a task, and each bound file of a system directory, why it is backed up only by name."""
     sources = set()
     for source, is_writable in _bound_by_tasks(containers, root):
         if not is_writable or may_be_own_file(source):
@@ -61,7 +61,7 @@ def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
 
 
 def routes_of_mounts(containers: t.Iterable[Json], volumes: t.Iterable[Json], root: Path) -> dict[str, list[Waypoint]]:
-    """Record the routes of the bind mounts of tasks, and of bound volumes."""
+    """List the directories and links on the way to each bind mount of a task, and to each bound volume."""
     sources = {source for source, dummy in _bound_by_tasks(containers, root)}
     devices = (bound_path(volume.get("Options") or {}) for volume in volumes)
     sources.update(os.path.normpath(device) for device in devices if device)
@@ -81,7 +81,7 @@ def _bound_by_tasks(containers: t.Iterable[Json], root: Path) -> t.Iterator[tupl
 
 
 def bare_parents(read_only: t.Mapping[str, str], data_paths: t.Collection[str]) -> dict[str, list[str]]:
-    """Find the read-only paths whose own files are all in some of the real `data_paths`, and return those for each."""
+    """Find the read-only paths that have no files outside `data_paths`. Return the data paths inside each."""
     found = {}
     for source, reason in read_only.items():
         inner = sorted({path for path in data_paths if path.startswith(f"{source}/")})
@@ -105,7 +105,7 @@ def standalone_containers(containers: t.Iterable[Json]) -> t.Iterator[Standalone
 
 
 def postgresql_volumes(volumes: t.Iterable[VolumeInfo]) -> t.Iterator[str]:
-    """The volumes in use that have a PostgreSQL cluster in one of the usual places."""
+    """Yield the volumes in use that have a PostgreSQL cluster in one of the usual places."""
     for volume in volumes:
         if not volume.path or not volume.containers or is_stalled(volume.path):
             continue

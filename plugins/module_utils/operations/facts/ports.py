@@ -58,7 +58,7 @@ def port_facts(host: Host, found: Survey) -> PortsInfo | None:
 
 
 def _other_managers(host: Host, local: LocalState) -> list[str]:
-    """The `IP:port` of the other managers. An engine that has not reached any has them only on disk."""
+    """Return the `IP:port` of the other managers. An engine that has not reached any has them only on disk."""
     managers = local.remote_managers
     node_id = local.node_id
     if not managers or not node_id:
@@ -70,14 +70,14 @@ def _other_managers(host: Host, local: LocalState) -> list[str]:
 
 
 def _gossip_targets(found: Survey, local: LocalState, peers: set[str]) -> list[str]:
-    """Some peers and, on a manager, some ready nodes that are not among the peers."""
+    """Choose the nodes to probe: some peers and, on a manager, some ready nodes that are not among the peers."""
     ready = [node for node in found.nodes if node.state == "ready" and node.id != local.node_id]
     missing = [node.address for node in ready if node.places.isdisjoint(peers) and is_usable(node.address)]
     return [*sample(peers, local.node_address), *sample(missing, local.node_address)]
 
 
 def _ingress_network(host: Host) -> Json:
-    """This host's view of the ingress network; empty if it has none."""
+    """Return this host's view of the ingress network; empty if it has none."""
     with contextlib.suppress(SwarmError):  # an election may have begun
         return host.engine.ingress_network()
     return {}

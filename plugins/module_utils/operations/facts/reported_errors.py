@@ -9,6 +9,7 @@ import dataclasses
 import re
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Task
 from ...engine.services.running_tasks import by_service
@@ -26,7 +27,7 @@ _SWARM_LINE = re.compile(r'\bmodule(=|":")"?node')
 
 
 def engine_error(host: Host, found: Survey) -> str:
-    """Why the engine is down, pending or in state error, from its API or its journal. Empty if neither says."""
+    """Say why the engine is down, pending or in state error, from its API or its journal. Empty if neither says."""
     if found.local and found.local.error and found.state in ("error", "pending"):
         return redacted(found.local.error)
     if not host.daemon.systemd:
@@ -40,7 +41,7 @@ def engine_error(host: Host, found: Survey) -> str:
 
 
 def service_problems(host: Host, services: t.Iterable[Json]) -> list[TaskProblem]:
-    """Why tasks do not run. No request is made if all services are complete."""
+    """Return the reasons why tasks do not run. No request is made if all services are complete."""
     suspects = [service for service in services if is_suspect(service)]
     if len(suspects) > _FEW_SERVICES:
         tasks = host.engine.tasks()
@@ -70,7 +71,7 @@ def with_allocation_error(problem: TaskProblem, tasks: t.Iterable[Task], errors:
     for subject in subjects:
         for line in reversed(errors):
             if subject in line:
-                return dataclasses.replace(problem, error=journal.message_of(line))
+                return dataclasses.replace(problem, error=say.quoted(journal.message_of(line)))
     return problem
 
 

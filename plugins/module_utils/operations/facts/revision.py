@@ -41,5 +41,5 @@ def _without_noise(value: t.Any) -> t.Any:
 
 
 def _digest(value: object) -> str:
-    """Only 16 bits, so that nobody can confirm a guess at a password in the environment."""
+    """Hash a value to only 16 bits, so that nobody can confirm a guess at a password in the environment."""
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:4]

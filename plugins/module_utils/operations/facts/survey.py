@@ -134,7 +134,7 @@ def _is_deleted(volume: Json, root: Path) -> bool:
 
 
 def _standalone_writers(containers: t.Iterable[Json], root: Path) -> t.Iterator[StandaloneWriter]:
-    """The writable mounts of standalone containers. Stopped containers count too: their files are still there."""
+    """Yield the writable mounts of standalone containers. Stopped containers count too: their files are still there."""
     for container in containers:
         for mount in container.get("Mounts") or ():
             if service_of(container) or not mount.get("RW"):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gather what is wrong with the tasks of this node although the managers cannot see it."""
+"""Find the faults of this node's tasks that the managers cannot see."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _IP_FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
 
 
 def host_symptoms(host: Host, services: t.Iterable[Json]) -> SymptomsInfo:
-    """The symptoms of the tasks, with the settings of the host that can cause others. Only a manager has `services`."""
+    """Gather the symptoms of the tasks, and the host settings that can cause faults. Only a manager has `services`."""
     has_unit = host.engine.base_url.startswith("unix:") and host.daemon.systemd
     return dataclasses.replace(
         symptom_facts(host.engine),

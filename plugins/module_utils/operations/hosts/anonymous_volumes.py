@@ -59,7 +59,7 @@ def anonymous_volumes(engine: Engine) -> list[AnonymousVolume]:
 
 
 def _writable_volumes(container: Json) -> list[Json]:
-    """The mounts of writable volumes, if the container is that of a task."""
+    """Return the mounts of writable volumes, if the container is that of a task."""
     is_task = _TASK_LABEL in (container.get("Labels") or {})
     mounts = container.get("Mounts") or ()
     return [mount for mount in mounts if is_task and mount["Type"] == "volume" and mount.get("RW")]

@@ -11,7 +11,7 @@ from ...module import Host
 
 
 def require_engine_service(host: Host) -> None:
-    """Raise Refused if the engine runs in another service. A stopped engine proves nothing, so a doubt only warns.
+    """Raise Refused if the engine runs in another service. Only warn if that cannot be verified, as with a stopped engine.
 
     Call it before Daemon.arm() and Daemon.start_later(), which would start the wrong service.
     """

@@ -15,6 +15,7 @@ import ssl
 import threading
 import typing as t
 
+from ... import say
 from ...address import split_address
 from ...errors import BadArchive
 from ...results.forced_cluster import Peer
@@ -37,22 +38,23 @@ def probe(address: str, *, cluster_id: str, timeout: float = _TIMEOUT) -> Peer:
             try:
                 der = _handshake(plain)
             except OSError as error:
-                return Peer(address, "unclear", f"something listens there, but its TLS fails ({error})")
+                detail = say.text("something listens there, but its TLS fails ({})", say.quoted(error))
+                return Peer(address, "unclear", detail)
     except ConnectionRefusedError:
         return Peer(address, "closed", "the host is up and no manager listens")
     except OSError as error:
-        return Peer(address, "silent", f"no answer ({error})")
+        return Peer(address, "silent", say.text("no answer ({})", say.quoted(error)))
     try:
         certificate = certificates.describe(ssl.DER_cert_to_PEM_cert(der).encode())
     except BadArchive as error:
-        return Peer(address, "unclear", f"its certificate is not a swarm certificate ({error.cause})")
+        return Peer(address, "unclear", say.text("its certificate is not a swarm certificate ({})", error.cause))
     if certificate.cluster_id == cluster_id:
         return Peer(address, "alive", f"manager {certificate.node_id} of this swarm answers")
     return Peer(address, "other", f"it is a manager of swarm {certificate.cluster_id}")
 
 
 def certificate_at(address: str, *, timeout: float) -> certificates.Certificate | None:
-    """The swarm certificate that the manager at a raft address presents; None if none answers. Raises MissingLibrary."""
+    """Return the swarm certificate that the manager at a raft address presents; None if none answers. Raises MissingLibrary."""
     try:
         with socket.create_connection(split_address(address), timeout=timeout) as plain:
             return certificates.describe(ssl.DER_cert_to_PEM_cert(_handshake(plain)).encode())
@@ -61,7 +63,7 @@ def certificate_at(address: str, *, timeout: float) -> certificates.Certificate 
 
 
 def _handshake(plain: socket.socket) -> bytes:
-    """The certificate of the other side, as DER."""
+    """Return the certificate of the other side, as DER."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
@@ -85,7 +87,7 @@ class SilenceMonitor:
         self._connect_later(peer.address, 0)
 
     def still_silent(self, address: str) -> Peer | None:
-        """The earlier result for an address that has been silent ever since."""
+        """Return the earlier result for an address that has been silent ever since."""
         return self._silent.get(address)
 
     def stop(self) -> None:
@@ -110,6 +112,11 @@ class SilenceMonitor:
         except OSError:
             return
         self._silent.pop(address, None)
+
+
+def answers_of(peers: t.Iterable[Peer]) -> str:
+    """List each probed address with what was found there."""
+    return say.join("; ", (f"{peer.address}: " + peer.detail for peer in peers))
 
 
 def probe_all(addresses: t.Iterable[str], *, cluster_id: str, monitor: SilenceMonitor | None = None) -> list[Peer]:

@@ -23,7 +23,7 @@ _TIMEOUT = 2.0
 def own_addresses(
     host: Host, doubtful: t.Iterable[str] = (), *, declared: str = "", listen: bool = False
 ) -> OwnAddresses:
-    """The addresses of this host, and those among `doubtful` that lead to it.
+    """Return the addresses of this host, and those among `doubtful` that lead to it.
 
     Args:
         host: This host.

@@ -63,7 +63,7 @@ def overlay_facts(host: Host, found: Survey, *, timeout: float = 0) -> OverlayIn
 
 
 def has_converged(seen: OverlayInfo) -> bool:
-    """Whether further waiting is pointless. Closed ports, wrong gossip keys and MTU problems do not heal with time."""
+    """Whether gossip and packet delivery have settled. Closed ports, wrong gossip keys and MTU problems do not heal with time."""
     if any(peer.may_join for peer in seen.absent):
         return False
     for network in seen.networks:
@@ -97,7 +97,7 @@ def _links(host: Host, found: Survey, local: LocalState) -> OverlayInfo:
 
 
 def probe_network(network: Json, own_address: str, most: int, *, with_tcp: bool = False) -> tuple[OverlayNetwork, str]:
-    """Returns the network with its paths, and what was not checked."""
+    """Send packets to the other nodes of a network. Return the results, and what was not checked."""
     result = OverlayNetwork(
         id=network["Id"],
         name=network["Name"],
@@ -142,7 +142,7 @@ def _with_services(host: Host, seen: OverlayInfo) -> OverlayInfo:
 
 
 def local_networks(engine: Engine) -> list[Json]:
-    """The overlay networks that exist on this node. A manager also lists the others, without peers."""
+    """Return the overlay networks that exist on this node. A manager also lists the others, without peers."""
     attempted = "read the overlay networks"
     networks = []
     for listed in engine.overlay_networks():
@@ -156,7 +156,7 @@ def _peers_of(network: Json) -> list[str]:
 
 
 def absent_peers(host: Host, found: Survey, networks: t.Iterable[Json]) -> list[AbsentPeer]:
-    """The nodes that should be gossip peers of this node, and are not.
+    """Return the nodes that should be gossip peers of this node, and are not.
 
     Every node is on the ingress network. Without one, this node cannot tell which others it should see.
     """
@@ -174,7 +174,7 @@ def absent_peers(host: Host, found: Survey, networks: t.Iterable[Json]) -> list[
 
 
 def _missing_nodes(found: Survey, peers: set[str]) -> dict[str, str]:
-    """The addresses, by node ID, of the nodes that should be peers. A worker knows only the managers."""
+    """Return the addresses, by node ID, of the nodes that should be peers. A worker knows only the managers."""
     local = t.cast(LocalState, found.local)
     if found.state == "worker":
         missing = {node_id: host_of(address) for node_id, address in local.remote_managers}

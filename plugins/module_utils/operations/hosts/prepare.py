@@ -10,6 +10,7 @@ import os
 import sys
 from pathlib import Path
 
+from ... import say
 from ...errors import DaemonFailed, MissingLibrary, PermissionDenied, Refused, SwarmError
 from ...host.daemon import Daemon
 from ...host.disk import replace_file
@@ -76,12 +77,12 @@ class Preparation:
             self._build_environment()
             libraries = {}
         if libraries or programs:
-            cause = "; ".join(described({**libraries, **programs}))
+            cause = say.join("; ", described({**libraries, **programs}))
             remedy = "Enable a repository with working packages (on Enterprise Linux: EPEL), or install them by hand"
             if programs.get("restic") == MISSING:
-                remedy += ". For restic's own release, add -e prepare_restic=official"
+                remedy += say.text(". For restic's own release, add {}", say.options({"prepare_restic": "official"}))
             elif "restic" in programs:
-                remedy = RESTIC_REMEDY if len(programs) + len(libraries) == 1 else f"{remedy}. {RESTIC_REMEDY}"
+                remedy = RESTIC_REMEDY if len(programs) + len(libraries) == 1 else remedy + ". " + RESTIC_REMEDY
             if libraries:
                 remedy += ". For the libraries, prepare_method=auto uses a virtual environment instead"
             raise MissingLibrary(_ATTEMPTED, cause, remedy, requirements=[*libraries, *programs])
@@ -92,7 +93,7 @@ class Preparation:
             problem = error.cause
         if problem:
             self._result.limitations.append(
-                f"the names of services will not be checked here, because dnspython could not be installed: {problem}"
+                "the names of services will not be checked here, because dnspython could not be installed: " + problem
             )
         return self._result
 
@@ -119,7 +120,7 @@ class Preparation:
                 dummy, printed, errors = self._host.run(["env", str(candidate), "version"])
                 if problem := restic_problem(printed or errors):
                     remedy = f"Give restic 0.14 or newer for Linux on {self._result.machine}"
-                    raise Refused(_ATTEMPTED, f"the given restic {problem}", remedy)
+                    raise Refused(_ATTEMPTED, "the given restic " + problem, remedy)
                 candidate.replace(RESTIC)
             finally:
                 candidate.unlink(missing_ok=True)
@@ -135,12 +136,14 @@ class Preparation:
             except SwarmError as error:
                 problem = error.cause
             if problem:
-                self._result.limitations.append(f"{name} is recommended, but could not be installed: {problem}")
+                self._result.limitations.append(f"{name} is recommended, but could not be installed: " + problem)
         if "rsync" in self._host.params["recommended_programs"] and find_program("rsync"):
             try:
                 require_rsync()
             except SwarmError as error:
-                self._result.limitations.append(f"move_data will not work here: {error.cause}. {error.remedy}")
+                self._result.limitations.append(
+                    say.text("move_data will not work here: {}. {}", error.cause, error.remedy)
+                )
 
     def _install_dnspython(self) -> str:
         """Install dnspython beside the other libraries. Returns why that is impossible, or an empty string."""
@@ -215,7 +218,7 @@ class Preparation:
         return problems
 
     def _problem_of_packaged_restic(self) -> dict[str, str]:
-        """Why the distribution's restic package would be unusable; empty if it would work."""
+        """Say why the distribution's restic package would be unusable; empty if it would work."""
         versions = self._manager.available(["restic"]).get("restic") if self._manager else None
         problem = restic_problem(f"restic {versions[0].rpartition(':')[2]}") if versions else ""
         return {"restic": problem} if problem else {}
@@ -237,8 +240,8 @@ class Preparation:
         package = f"{private_environment.PYTHON}-venv"
         environment_builder.require_buildable(wheels)
         if not environment_builder.has_venv() and not self._install([package]):
-            cause = "; ".join([*self._result.problems, f"a virtual environment needs {package}, which is unavailable"])
-            raise MissingLibrary(_ATTEMPTED, cause, "Check the package repositories of this host")
+            causes = [*self._result.problems, f"a virtual environment needs {package}, which is unavailable"]
+            raise MissingLibrary(_ATTEMPTED, say.join("; ", causes), "Check the package repositories of this host")
         if not self._host.check:
             environment_builder.build(self._host.run, wheels)
         self._result.environment = str(private_environment.location())

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The probes from this host to other nodes that the subsets `ports` and `overlay` of swarm_info share."""
+"""Probe other nodes from this host, for the subsets `ports` and `overlay` of swarm_info."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def is_usable(address: str) -> bool:
 
 
 def connection_error(address: str, port: int) -> str:
-    """Why no TCP connection is possible; empty if it is."""
+    """Say why no TCP connection is possible; empty if it is."""
     try:
         socket.create_connection((address, port), timeout=TIMEOUT).close()
     except OSError as error:
@@ -48,7 +48,7 @@ def connection_error(address: str, port: int) -> str:
 
 
 def probe_paths(network: Json, own: str, *, most: int, with_tcp: bool = False) -> tuple[int, list[PathProbe]]:
-    """Send full-size packets through a network to at most so many nodes. Returns its MTU, and a probe for every node.
+    """Send full-size packets through a network to at most `most` nodes. Returns its MTU, and a probe for every node.
 
     A container may ignore echo requests, but a node's load balancer endpoint does not. So silence counts only if all
     endpoints of the node were tried. Raises OSError without root or the network's namespaces.
@@ -70,7 +70,7 @@ def probe_paths(network: Json, own: str, *, most: int, with_tcp: bool = False) -
 
 
 def obstacle(error: OSError) -> str:
-    """Why a probe was impossible."""
+    """Say why a probe was impossible."""
     if isinstance(error, PermissionError):
         return "it needs root"
     if isinstance(error, FileNotFoundError):

@@ -31,7 +31,7 @@ def read_storage(host: Host, paths: t.Iterable[str] = ()) -> HostStorage:
 
 
 def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostStorage:
-    """Ask the engine of this host, or read its data root if it does not answer.
+    """List this host's volumes and task containers through the engine, or from its data root if it does not answer.
 
     An empty volume whose restore has failed is left out, so that its service does not start on it.
     """
@@ -92,7 +92,7 @@ def _task_containers(containers: t.Iterable[Json]) -> list[TaskContainer]:
 
 
 def _bound_by_tasks(containers: t.Iterable[Json]) -> list[str]:
-    """The paths that tasks can write to, or could before they ended."""
+    """Return the paths that tasks can write to, or could before they ended."""
     paths = []
     for container in filter(service_of, containers):
         for mount in container.get("Mounts") or ():
@@ -102,7 +102,7 @@ def _bound_by_tasks(containers: t.Iterable[Json]) -> list[str]:
 
 
 def _stored_containers(root: Path) -> t.Iterator[TaskContainer]:
-    """The task containers of a stopped engine (moby container/container.go)."""
+    """Yield the task containers of a stopped engine (moby container/container.go)."""
     shape = {"Created": str, "Config": {"Labels": ({str: str}, None)}, "HasBeenStartedBefore": bool}
     for path in sorted(root.glob("containers/*/config.v2.json")):
         with contextlib.suppress(OSError, ValueError):  # the engine skips a damaged container too

@@ -73,7 +73,7 @@ def heal_down_node(host: Host, *, timeout: float = DECISIVE) -> bool:
     while _stays_down(host, timeout):
         if restarts == _RESTARTS:
             cause = f"the swarm still lists it as down after {restarts} more restarts"
-            raise TimedOut("get this manager ready", cause, f"{host.daemon.see_journal}, here and on the leader")
+            raise TimedOut("get this manager ready", cause, host.daemon.see_journal + ", here and on the leader")
         _require_quorum(host.engine.nodes(), host.engine.local_state().node_id)
         require_startable(host, attempted=_ATTEMPTED)
         unlock_key = _proven_unlock_key(host)
@@ -107,7 +107,7 @@ def _require_quorum(nodes: list[Node], node_id: str) -> None:
 
 
 def _proven_unlock_key(host: Host) -> str:
-    """The swarm's unlock key; empty without autolock. Raises WrongKey if it would not unlock this manager."""
+    """Return the swarm's unlock key; empty without autolock. Raises WrongKey if it would not unlock this manager."""
     unlock_key = host.engine.unlock_key()
     if unlock_key:
         host.hide(unlock_key)

@@ -33,7 +33,7 @@ class ServiceNames:
 
 
 def probe_names(engine: Engine, network_id: str, name: str, running: t.Iterable[Json]) -> ServiceNames:
-    """Ask for every service that the gossip has told this engine of.
+    """Resolve the name of every service that this engine knows from the gossip.
 
     Only a verbose inspection lists them on a worker. Call it sparingly: the engine logs a harmless error for each node on
     the network, `Inconsistent driver and libnetwork state` (moby libnetwork/agent.go, Services()).
@@ -90,7 +90,7 @@ def _name_probe(service: str, name: str, answers: t.Mapping[str, list[str]]) -> 
 
 
 def _resolve_in_any(engine: Engine, containers: t.Iterable[Json], names: t.Sequence[str]) -> dict[str, list[str]]:
-    """Raises the last OSError if the server can be asked in none of the containers."""
+    """Resolve names in the first container whose DNS server can be asked. Raises the last OSError if there is none."""
     failure = OSError("no container runs on it")
     for container in containers:
         with contextlib.suppress(EngineError):  # it has ended

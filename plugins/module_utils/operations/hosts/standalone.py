@@ -79,7 +79,7 @@ def remember_containers(host: Host) -> list[Container]:
 
 
 def stopped_containers(host: Host) -> list[Container]:
-    """The recorded containers that exist and have not run since they were stopped."""
+    """Return the recorded containers that exist and have not run since they were stopped."""
     return [
         container
         for container in _interrupted(host)
@@ -88,7 +88,7 @@ def stopped_containers(host: Host) -> list[Container]:
 
 
 def unattached_containers(engine: Engine) -> dict[str, str]:
-    """The error of each container on an overlay network that its restart policy has failed to start, by name.
+    """Return the error of each container on an overlay network that its restart policy has failed to start, by name.
 
     An engine tries once, when it starts. That fails on a node that is up before its managers.
     """
@@ -134,19 +134,13 @@ def start_containers(host: Host, *, drained: bool = False) -> ContainerStarts:
     outcome.started = [container.name for container in startable if container.name not in outcome.failed]
     _write(host, [container for container in stopped if container.name not in outcome.started])
     for name, cause in {**({} if drained else outcome.waiting), **outcome.failed}.items():
-        host.warn(
-            say.text(
-                "The standalone container {} is still stopped: {}. To start it later: docker start {}",
-                name,
-                cause,
-                name,
-            )
-        )
+        start = say.command("docker start {}", name)
+        host.warn(f"The standalone container {name} is still stopped: {cause}. To start it later: {start}")
     return outcome
 
 
 def recorded_containers(host: Host) -> list[Container]:
-    """The content of the record. Raises Refused if it is damaged or of a newer format."""
+    """Return the content of the record. Raises Refused if it is damaged or of a newer format."""
     path = _path(host)
     try:
         record = read_json(path, {"version": int})
@@ -158,11 +152,12 @@ def recorded_containers(host: Host) -> list[Container]:
         return []
     except (OSError, ValueError, TypeError) as error:
         remedy = "Start the containers that it lists with 'docker start', then delete the file"
-        raise Refused(f"read {path}", error.cause if isinstance(error, BadJson) else str(error), remedy) from error
+        cause = error.cause if isinstance(error, BadJson) else say.quoted(error)
+        raise Refused(f"read {path}", cause, remedy) from error
 
 
 def _interrupted(host: Host) -> list[Container]:
-    """The recorded containers whose engine has stopped since. Any other has ended by itself, or was stopped by the user."""
+    """Return the recorded containers whose engine has stopped since. Any other has ended by itself, or was stopped by the user."""
     recorded = recorded_containers(host)
     instance = host.daemon.instance() if recorded else ""
     return [container for container in recorded if not instance or container.engine_instance != instance]
@@ -230,7 +225,7 @@ def _is_left_stopped(container: Container, found: Json | None) -> bool:
 
 
 def _attachment_obstacle(engine: Engine) -> str:
-    """Why this node cannot attach a container to a network of the swarm; empty if no reason is known."""
+    """Say why this node cannot attach a container to a network of the swarm; empty if no reason is known."""
     found = survey(engine)
     if found.state not in ("manager", "worker"):
         return f"its overlay network is unavailable while the node is in state {found.state}"
@@ -258,7 +253,7 @@ def _start_all(engine: Engine, containers: t.Sequence[Container]) -> dict[str, s
 
 
 def _start_commands(host: Host, containers: t.Sequence[Container]) -> list[str]:
-    """Shell commands that start the containers when this process is gone. The record stays for the next run to check."""
+    """Build the shell commands that start the containers when this process is gone. The record stays for the next run to check."""
     docker = ["timeout", str(int(_START)), "docker"]
     if host.engine.base_url.startswith("unix:"):
         docker += ["--host", host.engine.base_url]

@@ -15,6 +15,7 @@ import os
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...address import host_of
 from ...encoding import encode
 from ...engine.model import LocalState, version_tuple
@@ -37,15 +38,15 @@ _ROLE_CHANGE = 30.0
 #: The first engine with the feature swarm-nftables, and the first that may accept nftables in a swarm without it.
 _NFTABLES_FEATURE = (29, 6)
 _NFTABLES_UNKNOWN = (29, 10)
-_REPAIR = "To print the plan of a repair: ansible-playbook quorate.swarm.repair"
-_REPAIR_MANAGER = f"Do not start or restart this engine. {_REPAIR}"
+_REPAIR = say.text("To print the plan of a repair: {}", say.playbook("repair"))
+_REPAIR_MANAGER = say.text("Do not start or restart this engine. {}", _REPAIR)
 _SET_CLOCK = "Synchronize the clock of this host"
 
 
 def start_problems(
     host: Host, *, kinds: t.Collection[str] = KINDS, reading: SharedReading | None = None
 ) -> list[StartProblem]:
-    """Why the engine, running or not, would not start as a member of a swarm. Warns about what cannot be checked.
+    """Return the reasons why the engine, running or not, would not start as a member of a swarm. Warns about what cannot be checked.
 
     Args:
         host: This host.
@@ -64,8 +65,8 @@ def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted
     if problems:
         raise Refused(
             attempted,
-            f"the engine would not start again: {'; '.join(problem.message for problem in problems)}",
-            ". ".join(dict.fromkeys(problem.remedy for problem in problems)),
+            say.text("the engine would not start again: {}", say.join("; ", (problem.message for problem in problems))),
+            say.join(". ", dict.fromkeys(problem.remedy for problem in problems)),
             start_problems=encode(problems),
         )
 
@@ -107,7 +108,7 @@ def _configuration_problems(host: Host) -> t.Iterator[StartProblem]:
 
 
 def _firewall_problems(host: Host, config: DaemonConfig) -> t.Iterator[StartProblem]:
-    """The rule of IsSwarmCompatible() in moby's daemon/config, which `dockerd --validate` does not apply."""
+    """Yield a problem if the firewall backend rules out swarm mode (moby IsSwarmCompatible()). `dockerd --validate` misses it."""
     source = config.nftables_source
     if not source or not config.is_enabled("iptables", default=True):
         return
@@ -143,7 +144,7 @@ def _state_problems(host: Host, reading: SharedReading, *, with_raft: bool) -> t
 
 
 def _facts_after_a_role_change(host: Host) -> StateFacts:
-    """Wait while a node that is being demoted or promoted has the certificate of a manager, but no raft store."""
+    """Read the state directory. Wait while a change of role leaves it with a manager's certificate, but no raft store."""
     directory = host.state.path
 
     def is_settled(facts: StateFacts) -> bool:
@@ -156,16 +157,16 @@ def _facts_after_a_role_change(host: Host) -> StateFacts:
 
 
 def _address_remedy(facts: StateFacts, listen_address: str) -> str:
-    """The remedy for a listen address that the host has lost.
+    """Return the remedy for a listen address that the host has lost.
 
     A move changes it along with the raft address, but a separate listen address needs a new value.
     """
-    move = "ansible-playbook quorate.swarm.move_manager"
-    if len(facts.known_managers) == 1 and listen_address != host_of(facts.address or ""):
-        move += " -e swarm_listen_address=0.0.0.0"
-    return (
-        f"Bring the address {listen_address} back to this host, for example by starting its VPN. "
-        f"If it is gone for good, print the plan that changes it: {move}"
+    is_separate = len(facts.known_managers) == 1 and listen_address != host_of(facts.address or "")
+    move = say.playbook("move_manager", {"swarm_listen_address": "0.0.0.0"} if is_separate else {})
+    return say.text(
+        "Bring the address {} back to this host, for example by starting its VPN. If it is gone for good, print the plan that changes it: {}",
+        listen_address,
+        move,
     )
 
 
@@ -185,7 +186,7 @@ def _has_state(host: Host) -> bool:
 
 
 def _lasting_damage(read: t.Callable[[], StateFacts]) -> list[SwarmError]:
-    """The problems that every read finds in the same place. A write in progress moves on, but damage stays."""
+    """Return the problems that every read finds in the same place. A write in progress moves on, but damage stays."""
 
     def place(error: SwarmError) -> tuple[t.Any, t.Any]:
         return error.details.get("path"), error.details.get("offset")
@@ -202,17 +203,17 @@ def _lasting_damage(read: t.Callable[[], StateFacts]) -> list[SwarmError]:
 
 def _is_unchecked(error: SwarmError) -> bool:
     """Whether an error means that this collection cannot check a file, as opposed to damage in the file."""
-    return isinstance(error, MissingLibrary) or "FIPS" in error.cause
+    return isinstance(error, MissingLibrary) or "fips" in error.details
 
 
 def _as_problem(error: SwarmError, directory: Path, remedy: str) -> StartProblem:
     path = Path(error.details.get("path") or directory / RAFT)
     offset = error.details.get("offset")
-    message = f"{path}{'' if offset is None else f' at offset {offset}'}: {error.cause}"
+    message = f"{path}{'' if offset is None else f' at offset {offset}'}: " + error.cause
     if directory / RAFT in (path, *path.parents):
-        return StartProblem(RAFT_STORE, f"the raft store is damaged: {message}", remedy)
+        return StartProblem(RAFT_STORE, "the raft store is damaged: " + message, remedy)
     if path.parent == (directory / NODE_CERTIFICATE).parent:
-        return StartProblem(CERTIFICATE, message, _SET_CLOCK if "clock" in error.remedy else remedy)
+        return StartProblem(CERTIFICATE, message, _SET_CLOCK if "not_before" in error.details else remedy)
     return StartProblem(STATE, message, remedy)
 
 
@@ -231,7 +232,7 @@ def _is_gone(host: Host, address: str) -> bool:
 
 
 def _info(host: Host) -> dict[str, t.Any]:
-    """GET /info; empty if the engine is down or hangs."""
+    """Return GET /info; empty if the engine is down or hangs."""
     try:
         return host.engine.info()
     except (Unreachable, Unsettled):

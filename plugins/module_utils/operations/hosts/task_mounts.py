@@ -57,7 +57,7 @@ def covered_mounts(engine: Engine, containers: t.Iterable[Json]) -> t.Iterator[t
 
 
 def data_mount_points(engine: Engine) -> list[str]:
-    """The mount points of the host to which containers write, without those that the engine or a container provides."""
+    """Return the mount points of the host to which containers write, without those that the engine or a container provides."""
     mounts = [mount for container in engine.containers() for mount in _data_mounts(container) if mount.get("RW")]
     provided = [mount["Source"] for mount in mounts if mount.get("Propagation") in ("shared", "rshared")]
     volumes = volumes_of(engine) if mounts else []

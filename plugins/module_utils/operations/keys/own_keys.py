@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The unlock keys with which an operation opens this manager's own state."""
+"""Collect the unlock keys that may open this manager's own state."""
 
 from __future__ import annotations
 

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import time
 
+from ... import say
 from ...engine.client import Engine
 from ...engine.model import Cluster
 from ...errors import ELECTION_ERRORS, Refused
@@ -24,7 +25,7 @@ from ...wait import wait_for
 _ELECTION = 60
 #: Seconds in which the engine completes a request of a process that was killed.
 _IN_FLIGHT = 1
-RENEW_AGAIN = "To complete it, run: ansible-playbook quorate.swarm.renew_trust"
+RENEW_AGAIN = say.text("To complete it, run: {}", say.playbook("renew_trust"))
 
 
 def usual_autolock(cluster: Cluster) -> bool:

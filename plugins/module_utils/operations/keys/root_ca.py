@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ... import say
 from ...engine.model import Cluster, Node
 from ...engine.survey import survey
 from ...errors import ELECTION_ERRORS, Refused, TimedOut
@@ -29,9 +30,9 @@ def require_all_nodes(nodes: t.Iterable[Node]) -> None:
     for node in nodes:
         if not node.is_back:
             state = "unreachable" if node.state == "ready" else node.state
-            away.append(f"{node.name} is {state}")
+            away.append(say.text("{} is {}", node.name, state))
     if away:
-        cause = f"the rotation waits until every node has a new certificate, and {', '.join(away)}"
+        cause = say.text("the rotation waits until every node has a new certificate, and {}", say.join(", ", away))
         raise Refused(_ATTEMPTED, cause, "Bring these nodes back, or remove them with quorate.swarm.remove_node")
 
 

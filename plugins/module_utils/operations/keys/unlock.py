@@ -9,6 +9,7 @@ import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...engine.client import PATIENT, QUICK
 from ...engine.model import LocalState
 from ...engine.quorum import QuorumHealth, majority
@@ -137,7 +138,7 @@ def _find_key(host: Host, facts: UnlockFacts) -> bytes | None:
         raise Refused(
             _UNLOCK,
             f"the engine reports that it is locked, but {path} is not sealed, so it is not the key file of this engine",
-            "Set state_directory to this engine's state directory",
+            say.text("Set {} to this engine's state directory", say.option("state_directory")),
         )
     key = t.cast(bytes, node_keys.fitting_key(node_key, with_recovered_key(host, keys), attempted=_UNLOCK))
     facts.recovered = key not in keys
@@ -159,14 +160,14 @@ def _require_no_entries_behind_damage(directory: Path, node_key: node_keys.NodeK
         return
     if saved.drops_committed or (saved.gaps and saved.is_lossless):
         cause = "its raft log is damaged in the middle, and the engine would drop the changes behind the damage"
-        raise Refused(_UNLOCK, cause, "Run: ansible-playbook quorate.swarm.repair")
+        raise Refused(_UNLOCK, cause, say.text("Run: {}", say.playbook("repair")))
 
 
 def _require_member(local: LocalState) -> None:
     causes = {
         "inactive": "its engine is in no swarm",
         "worker": "it is a worker, and workers are never locked",
-        "error": f"its swarm is in state error: {local.error}",
+        "error": say.text("its swarm is in state error: {}", say.quoted(local.error)),
     }
     if local.state in causes:
         raise NotAManager(_UNLOCK, causes[local.state], "Run this on a manager; swarm_info reports the role of a host")
@@ -193,7 +194,7 @@ def _submit_key(host: Host, key: str) -> None:
         bool,
         attempted="confirm that this manager is unlocked",
         timeout=QUICK,
-        remedy=f"The key matches, but the engine does not accept it. {host.daemon.see_journal}",
+        remedy=say.text("The key matches, but the engine does not accept it. {}", host.daemon.see_journal),
     )
 
 

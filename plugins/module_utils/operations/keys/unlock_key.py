@@ -9,6 +9,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ... import say
 from ...engine.quorum import voter_in_place_of
 from ...engine.survey import survey
 from ...errors import ELECTION_ERRORS, Refused
@@ -50,7 +51,8 @@ def is_due(policy: str, *, older_than: float | None, created: str | None) -> boo
     if policy != "older_than":
         return policy == "always"
     if older_than is None:
-        raise Refused(_ATTEMPTED["rotate"], "no age is given", "Set older_than to a number of days")
+        remedy = say.text("Set {} to a number of days", say.option("older_than"))
+        raise Refused(_ATTEMPTED["rotate"], "no age is given", remedy)
     return not created or days_since(parse_time(created)) >= older_than
 
 
@@ -77,18 +79,22 @@ def require_kept(*, change: str, current: str | None, named: str | None, unreach
         unreachable: Names of the unreachable managers.
     """
     attempted = _ATTEMPTED[change]
+    key = say.key(current) if current else "none, because autolock is off"
     if named and named != current:
         raise Refused(
             attempted,
-            f"the current key is {current or 'none, because autolock is off'}, not {named}; it was changed meanwhile",
+            say.text("the current key is {}, not {}; it was changed meanwhile", key, say.key(named)),
             "Put the current key into the escrow, then run again",
             unlock_key_fingerprint=current,
         )
     if change in ("disable", "rotate", "replace_raft_key") and unreachable and not named:
         raise Refused(
             attempted,
-            f"{', '.join(unreachable)} cannot be reached, and will need the current key {current} to come back, which the "
-            "swarm no longer reveals then",
+            say.text(
+                "{} cannot be reached, and will need the current key {} to come back, which the swarm no longer reveals then",
+                say.join(", ", unreachable),
+                say.key(current),
+            ),
             "Store that key, and confirm it with current_fingerprint",
             unreachable=list(unreachable),
             unlock_key_fingerprint=current,

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of a move on a manager: record each phase, and stop and start the services as a restore does."""
+"""Run the steps of a move on a manager: record each phase, and stop and start the services as a restore does."""
 
 from __future__ import annotations
 
@@ -11,11 +11,13 @@ import functools
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Task, replicas_of
 from ...engine.services.activity import Activity, activity_of, runs_to_completion
 from ...engine.services.placement import SchedulerNode, constraints_of, is_active, qualifies
 from ...engine.services.running_tasks import PROBATION, is_on_probation
+from ...engine.services.task_errors import show_tasks
 from ...engine.survey import survey
 from ...errors import Refused, Unsettled, UpdateFailed
 from ...host.critical import ended_with_controller
@@ -53,7 +55,7 @@ _FOLLOWS = {
     "verified": (MovePhase.STOPPED, MovePhase.VERIFIED, MovePhase.STARTED),
     "started": (MovePhase.VERIFIED, MovePhase.STARTED),
 }
-_PLAN_AGAIN = f"Cancel the move, and then begin it anew. To cancel it, run: {CANCEL_MOVE}"
+_PLAN_AGAIN = say.text("Cancel the move, and then begin it anew. To cancel it, run: {}", CANCEL_MOVE)
 #: How often the services are started if deployments keep undoing their placement.
 _MOST_STARTS = 3
 
@@ -169,10 +171,8 @@ class _DataHandover:
             if not any(node.id == self._move.target and node.state == "ready" for node in self._engine.nodes()):
                 raise Unsettled(f"start {self._move.names}", "the target is not ready", "Bring it back") from error
             if self._move.has_served:
-                names = " ".join(service.name for service in self._services)
-                remedy = (
-                    f"Repair or remove that service. To see why it fails, run: docker service ps --no-trunc {names}"
-                )
+                command = show_tasks(*(service.name for service in self._services))
+                remedy = say.text("Repair or remove that service. To see why it fails, run: {}", command)
                 raise Unsettled("start all services on the target", error.cause, remedy) from error
             raise UpdateFailed("start the services on the target", error.cause) from error
         self._pin_others()
@@ -195,7 +195,7 @@ class _DataHandover:
         except UpdateFailed as error:
             if not self._release_pinned():
                 raise
-            self._notes.append(f"Not all tasks run on their former nodes. {error.cause}")
+            self._notes.append(say.text("Not all tasks run on their former nodes. {}", error.cause))
         if self._host.params["keep_copy"]:
             self._advance(phase=MovePhase.COPYING, returns=False, last_task="", strays=[])
         else:
@@ -235,7 +235,7 @@ class _DataHandover:
         raise Unsettled(f"start {self._move.names}", cause, "Suspend them, or change the stack file")
 
     def _observe(self, tasks: t.Sequence[Task]) -> None:
-        """Record at once that a task has run well on the target. Raises _Deployed."""
+        """Record as soon as a task has passed its probation on the target. Raises _Deployed if the constraints were undone."""
         now = time.monotonic()
         for task in self._writers_on_target(tasks):
             if task.state == "running" and now - self._running_since.setdefault(task.id, now) >= PROBATION:
@@ -275,7 +275,7 @@ class _DataHandover:
         return not self._move.returns and found != wanted and only_pins_differ
 
     def _repin(self) -> None:
-        """Undo a deployment before the cleanup, after which a task could start on the source with an empty volume."""
+        """Restore the constraints that a deployment has undone. Otherwise, after the cleanup, a task could start on the source with an empty volume."""
         if not any(node.id == self._move.target for node in self._engine.nodes()):
             return
         if any(self._is_undone(service) or restored_point(self._specs[service.id]) for service in self._services):
@@ -339,7 +339,7 @@ class _DataHandover:
         return ""
 
     def _active_nodes(self, service: MovedService) -> list[str]:
-        """The node of each slot, in their order; empty for one whose task is not assigned or has ended."""
+        """Return the node of each slot, in their order; empty for one whose task is not assigned or has ended."""
         tasks = [task for task in self._engine.tasks(service_id=service.id) if task.desired != "remove"]
         nodes = {task.slot: task.node_id for task in tasks if is_active(task)}
         slots = nodes if len(nodes) == len(service.nodes) else {task.slot for task in tasks}
@@ -349,7 +349,7 @@ class _DataHandover:
         return any(found not in ("", own) for found, own in zip(self._active_nodes(service), service.former_nodes))
 
     def _step(self, service: MovedService) -> Json:
-        """An entry of the option services of swarm_data_services. What the user has changed meanwhile stays."""
+        """Build a service's entry for the option `services` of swarm_data_services. Constraints that the user has changed stay."""
         returns = self._move.returns
         constraints = service.former_constraints if returns else service.constraints
         is_ours = _has_planned_constraints(service, original_spec(self._specs[service.id]))
@@ -390,7 +390,7 @@ class _DataHandover:
         return bool(self._active_nodes(service) != self._step(service)["nodes"])
 
     def _label_nodes(self, moved: t.Sequence[MovedService]) -> None:
-        """Declare which copies are current. The stop has erased the task history, which showed that."""
+        """Label the nodes that have the current data. The stop has erased the task history, which showed that."""
         now = moment_text()
         for node in self._engine.nodes():
             labels: dict[str, str | None] = {}
@@ -401,7 +401,7 @@ class _DataHandover:
                     labels[data_label(service.name, slot)] = now if node_id == node.id else None
             if any(node.labels.get(name) != value for name, value in labels.items()):
                 change = functools.partial(changed_spec, labels=labels)
-                self._engine.update_node(node.id, change, attempted=f"label node {node.name}")
+                self._engine.update_node(node.id, change, attempted=say.text("label node {}", node.name))
 
     def _release_holds(self) -> None:
         answers = self._host.params["source_answers"]

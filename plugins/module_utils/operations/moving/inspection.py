@@ -40,7 +40,7 @@ def inspect(host: Host) -> DataMoveResult:
     }
     for image in host.params["images"]:
         if not docker.image_id(image) and (problem := pull_problem(host.engine, image)):
-            lacking[image] = f"{problem}. Pull or load it there"
+            lacking[image] = problem + ". Pull or load it there"
     is_source = host.params["side"] == "source"
     data = [_inspected(volumes, private, given, is_source=is_source) for given in host.params["data"]]
     moving = {Path(inspected.path) for inspected in data if inspected.path}

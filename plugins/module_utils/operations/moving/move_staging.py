@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The two ends of a move of one volume or bind mount. Both use the records of a restore, and so resume and revert alike."""
+"""Stage one volume or bind mount on the source and the target of a move. Both use the records of a restore, and so resume and revert alike."""
 
 from __future__ import annotations
 

@@ -11,9 +11,11 @@ import math
 import time
 import typing as t
 
+from ... import say
 from ...data.files import trees
 from ...encoding import encode
 from ...errors import CopyFailed, SwarmError, TimedOut
+from ...message_json import pack, unpack
 from ...results.data_move import CopyProgress
 from ...transfer.rsync import Route, RsyncMirror
 from ...transfer.session import Session
@@ -71,34 +73,36 @@ class Passes:
 def start(session: Session, work: t.Callable[[], None]) -> None:
     """Start the background worker. Its result is a failure until it records its success."""
 
+    def record_failure(*texts: str) -> None:
+        session.write(_FAILURE, pack({"texts": list(texts)}))
+
     def recorded() -> None:
         try:
             work()
         except SwarmError as error:
-            session.write(_FAILURE, [error.attempted, error.cause, error.remedy])
+            record_failure(error.attempted, error.cause, error.remedy)
         except OSError as error:
-            session.write(_FAILURE, ["copy the data", str(error), trees.DISK_REMEDY])
+            record_failure("copy the data", say.quoted(error), trees.DISK_REMEDY)
         else:
             session.write(_FAILURE, None)
 
     session.stop_worker()
     session.write(_PROGRESS, encode(CopyProgress("starting")))
-    session.write(_FAILURE, ["copy the data", "the process ended without a result", "Check the memory of this host"])
+    record_failure("copy the data", "the process ended without a result", "Check the memory of this host")
     session.start_worker(recorded)
 
 
 def follow(route: Route) -> CopyProgress | None:
-    """Wait a while for the worker. Returns its progress, or None once it has succeeded. Raises CopyFailed."""
+    """Wait for the worker for at most REPORT_EVERY seconds. Returns its progress, or None once it has succeeded. Raises CopyFailed."""
     session = route.session
     with contextlib.suppress(TimedOut):
         wait_for(session.worker, lambda group: not group, attempted="", timeout=REPORT_EVERY, sleep=0.05)
         if failure := session.read(_FAILURE):
-            raise CopyFailed(*failure)
+            raise CopyFailed(*unpack(failure)["texts"])
         return None
     # On a congested link, a single attempt may fail.
     if problem := route.problem() and route.problem():
         session.stop_worker()
-        raise CopyFailed(
-            "copy the data", f"the source no longer answers ({problem})", "Check that host and the network"
-        )
+        cause = say.text("the source no longer answers ({})", problem)
+        raise CopyFailed("copy the data", cause, "Check that host and the network")
     return CopyProgress(**session.read(_PROGRESS))

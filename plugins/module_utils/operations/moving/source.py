@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of a move on the node that the data leaves.
+"""Run the steps of a move on the node that the data leaves.
 
 The data is set aside before its last pass. So nothing can write to it after it was read, whatever Swarm starts meanwhile.
 """
@@ -27,7 +27,7 @@ _IDLE_TIMEOUT = 180
 
 
 def offer_name(number: int, *, is_final: bool) -> str:
-    """The name under which the target asks for the data at this position of the move."""
+    """Return the name under which the target asks for the data at this position of the move."""
     return f"{'final' if is_final else 'live'}{number}"
 
 
@@ -46,7 +46,7 @@ class MoveSource:
         }
 
     def lost(self) -> list[str]:
-        """The data that is gone. Raises Refused if a disk is not mounted, because that proves nothing."""
+        """Return the data that is gone. Raises Refused if a disk is not mounted, because that proves nothing."""
         self._require_same_disks()
         return [str(departure.location.data) for departure in self._outer.values() if departure.is_lost]
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps of a move on the node that gets the data."""
+"""Run the steps of a move on the node that gets the data."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import dataclasses
 import json
 from pathlib import Path
 
+from ... import say
 from ...address import LOOPBACK
 from ...data.containers.docker_command import DockerCommand
 from ...data.files import selinux, trees
@@ -134,7 +135,7 @@ class MoveTarget:
         for arrival in pending:
             require_plain(arrival)
             if arrival.progress != "moving" and arrival.has_content and self._params["existing"] != "set_aside":
-                remedy = "To set that content aside, add -e move_data_existing=set_aside"
+                remedy = say.text("To set that content aside, add {}", say.options({"move_data_existing": "set_aside"}))
                 raise Refused(f"move {arrival.location}", "it already has content on the target", remedy)
 
     def _copy(self, *, is_final: bool) -> DataMoveResult:

@@ -21,7 +21,7 @@ _REGISTRATION_TIMEOUT = 30
 
 
 def remove_abandoned_joins(engine: Engine, nodes: t.Iterable[Node], *, role: str, check: bool) -> bool:
-    """Remove those of the nodes that have this role and do not register in time. Returns whether there were any."""
+    """Remove the nodes of this role that do not register in time. Returns whether there were any."""
     suspects = _unregistered(node for node in nodes if node.role == role)
     if not suspects:
         return False

@@ -131,12 +131,12 @@ class NodeChange:
             if role == "manager":
                 node = self._settled(node, "ready", "down")
                 node_rules.require_promotable(node)
-                _require_joinable(self.engine, self.nodes, node, attempted=f"promote {node.name}")
+                _require_joinable(self.engine, self.nodes, node, attempted=say.text("promote {}", node.name))
             else:
                 node_rules.require_demotable(self.nodes, node, this_node_id=self.this_node_id)
         if (before["Role"], before["Labels"]) != (after["Role"], after["Labels"]):
             changed_node = dataclasses.replace(node, role=after["Role"], labels=after["Labels"])
-            self._eviction(changed_node, Event.DRAIN).require_data_stays(f"change the role or labels of {node.name}")
+            self._eviction(changed_node, Event.DRAIN).require_data_stays("change the role or labels of " + node.name)
         load = self._load(node) if self.params["availability"] == "drain" else None
         begins = before["Availability"] != "drain"
         if load is not None and begins:
@@ -172,7 +172,7 @@ class NodeChange:
             yield
 
     def _require_drainable(self, load: drain.DrainPlan) -> None:
-        load.impact.require_data_stays(f"drain {load.node.name}")
+        load.impact.require_data_stays(say.text("drain {}", load.node.name))
         if not self.params["allow_stranded"]:
             drain.require_room(load)
 
@@ -187,7 +187,7 @@ class NodeChange:
         return current
 
     def _replace(self, node: Node) -> NodeResult:
-        """Copy the former nodes' settings before removing them, so that an interruption loses nothing."""
+        """Let a node replace former ones. Their settings are copied before they are removed, so that an interruption loses nothing."""
         node = self._settled(node, "ready")
         given, former = node_rules.succession(self.nodes, node, self.params["replaces"])
         before = node_rules.spec_of(node)
@@ -247,13 +247,13 @@ class NodeChange:
         return read_workloads(self.engine, Policy.from_options(self.params), here=self.this_node_id)
 
     def _eviction(self, changed: Node, event: Event) -> Impact:
-        """What happens to the tasks whose constraints a node no longer meets, such as `node.role==manager`."""
+        """Return what happens to the tasks whose constraints a node no longer meets, such as `node.role==manager`."""
         return impact_of(self._workloads, [changed.id], event, service_ids=evicted_services(self._workloads, changed))
 
     def _hand_over(self, node: Node) -> None:
         """Hand the leadership over. The node is a worker for a moment, so tasks that need a manager are held."""
         impact = self._eviction(dataclasses.replace(node, role="worker"), Event.RESTART)
-        impact.require_data_stays(f"make {node.name} hand over its leadership")
+        impact.require_data_stays(say.text("make {} hand over its leadership", node.name))
         if self.host.check:
             return
         is_held_already = bool(NodeHolds(self.engine, node.id).records)  # by an operation that releases it later
@@ -308,7 +308,7 @@ def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) 
     Raises:
         TimedOut: The spec is changed, but the node did not follow in time.
     """
-    engine.update_node(node.id, functools.partial(node_rules.changed_spec, **change), attempted=f"change {node.name}")
+    engine.update_node(node.id, functools.partial(node_rules.changed_spec, **change), attempted="change " + node.name)
     if change.get("role"):
         wait_for_role(engine, node, change["role"], timeout=timeout)
 
@@ -331,8 +331,9 @@ def wait_for_jobs(
         )
     if jobs and not go_on:
         cause = f"the job {', '.join(jobs)} is still running there after {timeout:g} s"
-        remedy = f"Run again when it has ended, raise wait_timeout, or set {allowed_by} to continue without waiting"
-        raise TimedOut(f"drain {load.node.name}", cause, remedy, node_id=load.node.id)
+        remedy = say.text("Run again when it has ended, raise {}, ", say.option("wait_timeout"))
+        remedy += say.text("or {} to continue without waiting", say.switch(allowed_by))
+        raise TimedOut(say.text("drain {}", load.node.name), cause, remedy, node_id=load.node.id)
 
 
 def wait_until_drained(engine: Engine, load: drain.DrainPlan, *, undo_to: str | None, timeout: float) -> None:
@@ -364,19 +365,17 @@ def wait_until_drained(engine: Engine, load: drain.DrainPlan, *, undo_to: str | 
     if not reasons:
         return
     outcome = ""
-    remedy = (
-        "Run docker service ps for these services, or raise wait_timeout. "
-        "If only this node has a mounted path or an image, copy it to the others, or pin the service to this node"
-    )
+    remedy = say.text("Run docker service ps for these services, or raise {}. ", say.option("wait_timeout"))
+    remedy += "If only this node has a mounted path or an image, copy it to the others, or pin the service to this node"
     if undo_to is not None:
         outcome = f"; it was made {undo_to} again"
         try:
             change_node(engine, node, availability=undo_to, timeout=0)
         except SwarmError as error:
             outcome = say.text("; it is still drained, because making it {} again failed: {}", undo_to, error.cause)
-            remedy = f"docker node update --availability {undo_to} {node.id}"
-    cause = say.text("timed out after {:g} s: {}{}", timeout, "; ".join(reasons), outcome)
-    raise TimedOut(f"drain {node.name}", cause, remedy, node_id=node.id, reasons=reasons)
+            remedy = say.command("docker node update --availability {} {}", undo_to, node.id)
+    cause = say.text("timed out after {:g} s: {}{}", timeout, say.join("; ", reasons), outcome)
+    raise TimedOut(say.text("drain {}", node.name), cause, remedy, node_id=node.id, reasons=reasons)
 
 
 def remove_node(engine: Engine, node: Node, *, demote: bool, force: bool, timeout: float) -> None:
@@ -401,7 +400,7 @@ def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
     nodes = wait_until_settled(engine, timeout=timeout)
     if not node_rules.leads(nodes, node, this_node_id=engine.local_state().node_id):
         return
-    attempted = f"make {node.name} hand over its leadership"
+    attempted = say.text("make {} hand over its leadership", node.name)
     _require_joinable(engine, nodes, node, attempted=attempted)
     try:
         engine.set_role(node.id, "worker")
@@ -415,13 +414,13 @@ def hand_over(engine: Engine, node: Node, *, timeout: float) -> None:
             wait_for(
                 lambda: engine.set_role(node.id, "manager"),
                 lambda dummy: True,
-                attempted=f"promote {node.name} again",
+                attempted=say.text("promote {} again", node.name),
                 timeout=timeout,
                 tolerate=(SwarmError,),
             )
         except SwarmError as second:
             outcome = say.text("and it could not be promoted again: {}", second.cause)
-            remedy = f"Promote it as soon as the swarm has a leader: docker node promote {node.id}"
+            remedy = "Promote it as soon as the swarm has a leader: " + say.command("docker node promote {}", node.id)
         raise Unsettled(attempted, say.text("{}; {}", error.cause, outcome), remedy, node_id=node.id) from error
     wait_until_settled(engine, timeout=timeout)
 
@@ -449,7 +448,7 @@ def _wait_until_replaced(engine: Engine, node: Node, *, timeout: float) -> None:
     wait_for(
         look,
         lambda seen: seen == "settled",
-        attempted=f"elect a successor to {node.name}",
+        attempted=say.text("elect a successor to {}", node.name),
         timeout=timeout,
         tolerate=(SwarmError,),
     )

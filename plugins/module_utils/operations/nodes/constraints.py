@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Node
@@ -53,7 +54,7 @@ def carry_over(
         if held:
             _wait_until_given_up(engine, held, old_ids, timeout=timeout)
         for service in changing:
-            attempted = f"move the constraints of service {service['Spec']['Name']} to {node.name}"
+            attempted = say.text("move the constraints of service {} to {}", service["Spec"]["Name"], node.name)
             # Only once: the new node may still be paused, and a second write would strand its task (previous_spec.py).
             engine.update_service(
                 service["ID"], scaled_down if service["ID"] in scheduled else replaced, attempted=attempted

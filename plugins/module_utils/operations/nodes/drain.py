@@ -9,6 +9,7 @@ import dataclasses
 import math
 import typing as t
 
+from ... import say
 from ...engine.model import Node, Task, is_job
 from ...engine.services.placement import ENDED, REPLACED
 from ...engine.services.purpose import is_labelled_one_shot
@@ -38,7 +39,7 @@ class Downtime:
 
 
 def _running(tasks: t.Iterable[Task]) -> frozenset[str]:
-    """The IDs of the services with a running task. Jobs and tasks that are being stopped do not count."""
+    """Return the IDs of the services with a running task. Jobs and tasks that are being stopped do not count."""
     return frozenset(task.service_id for task in tasks if task.state == "running" and task.desired == "running")
 
 
@@ -114,13 +115,13 @@ def plan_drain(node: Node, workloads: Workloads, event: Event, *, avoid: t.Itera
 
 
 def running_jobs(load: DrainPlan, tasks: t.Iterable[Task]) -> list[str]:
-    """Names of the jobs that still run on the node."""
+    """Return the names of the jobs that still run on the node."""
     alive = _alive(tasks, load.node) if load.node.state == "ready" else []
     return sorted({load.jobs[task.service_id] for task in alive if task.service_id in load.jobs})
 
 
 def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
-    """The service tasks on a node that have not ended.
+    """Return the service tasks on a node that have not ended.
 
     A task without a service is a standalone container's network attachment.
     """
@@ -129,7 +130,7 @@ def _alive(tasks: t.Iterable[Task], node: Node) -> list[Task]:
 
 def require_room(load: DrainPlan, *, allowed_by: str = "allow_stranded") -> None:
     """Refuse a drain that would strand a service, naming the option that allows it."""
-    load.impact.require_takers(f"drain {load.node.name}", allowed_by=allowed_by)
+    load.impact.require_takers(say.text("drain {}", load.node.name), allowed_by=allowed_by)
 
 
 def undrained(load: DrainPlan, tasks: t.Sequence[Task]) -> list[str]:
@@ -160,7 +161,7 @@ def undrained(load: DrainPlan, tasks: t.Sequence[Task]) -> list[str]:
             if slot[0] == service_id and not any(task.state in ("running", "complete") for task in successors):
                 waiting += successors
         if waiting:
-            errors = "; ".join(sorted({task.error for task in waiting if task.error}))
-            words = f" ({errors})" if errors else ""
-            reasons.append(f"{len(waiting)} task(s) of {load.services[service_id]} do not run elsewhere yet{words}")
+            errors = say.join("; ", sorted({say.quoted(task.error) for task in waiting if task.error}))
+            words = say.text(" ({})", errors) if errors else ""
+            reasons.append(f"{len(waiting)} task(s) of {load.services[service_id]} do not run elsewhere yet" + words)
     return reasons

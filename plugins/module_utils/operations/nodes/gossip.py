@@ -14,7 +14,6 @@ import dataclasses
 import functools
 import typing as t
 
-from ... import say
 from ...engine.survey import survey
 from ...errors import SwarmError
 from ...file_names import NODE_KEY
@@ -70,7 +69,7 @@ def _other_peers(host: Host) -> set[str]:
 
 
 def _lagging_peers(host: Host) -> list[str]:
-    """The peers that have joined, but whose endpoints this engine has not received yet. None without root."""
+    """Return the peers that have joined, but whose endpoints this engine has not received yet. None without root."""
     others = _other_peers(host)
     with contextlib.suppress(OSError):
         known = overlay.endpoints_by_node(host.engine.ingress_network()["Id"]) if others else {}
@@ -116,7 +115,7 @@ class _Introductions:
         return self.absent()
 
     def pass_on(self) -> None:
-        """Hand this engine's member list and endpoints to every peer.
+        """Send this engine's member list and endpoints to every peer.
 
         An engine does not spread the networks of a member list, and drops the endpoints of a node whose networks it lacks.
         """
@@ -157,9 +156,7 @@ class _Introductions:
         try:
             return gossip.Keyring(_gossip_keys(self._host))
         except (SwarmError, OSError, ValueError) as error:
-            self._host.warn(
-                say.text("The gossip keys could not be read, so the nodes may need a minute to join: {}", error)
-            )
+            self._host.warn(f"The gossip keys could not be read, so the nodes may need a minute to join: {error}")
             return None
 
 
@@ -182,7 +179,7 @@ def _gossip_keys(host: Host) -> list[bytes]:
 
 
 def _bulk_sync_request(node_name: str, network_ids: t.Iterable[str]) -> bytes:
-    """A BulkSyncMessage without entries. The receiver answers it by sending its own to the named node."""
+    """Return a BulkSyncMessage without entries. The receiver answers it by sending its own to the named node."""
     networks = ((4, network_id.encode()) for network_id in network_ids)
     request = protobuf.message((2, 1), (3, node_name.encode()), *networks, (5, protobuf.message((1, _COMPOUND))))
     return protobuf.message((1, _BULK_SYNC), (2, request))

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import QUICK
 from ...engine.survey import DECISIVE, Survey, survey
@@ -177,7 +178,8 @@ def _require_configuration(host: Host, found: Survey) -> None:
     with contextlib.suppress(Unsettled):
         if found.local and host.engine.info().get("LiveRestoreEnabled"):
             cause = "its engine runs with live-restore, which is incompatible with swarm mode"
-            raise Refused(attempted, cause, 'Set "live-restore": false in daemon.json, and run systemctl reload docker')
+            remedy = 'Set "live-restore": false in daemon.json, and run ' + say.command("systemctl reload docker")
+            raise Refused(attempted, cause, remedy)
 
 
 def _require_valid_configuration(host: Host) -> None:
@@ -192,10 +194,9 @@ def _require_reachable_manager(host: Host) -> None:
     """Refuse to let this host leave when it reaches no manager, and so could not join again."""
     peers = fence.probe_all(host.params["remote_addresses"], cluster_id=host.params["cluster_id"])
     if all(peer.state != "alive" for peer in peers):
-        answers = "; ".join(f"{peer.address}: {peer.detail}" for peer in peers)
         raise Refused(
             "rejoin this host",
-            f"it reaches no manager ({answers}), so it could not join again after leaving",
+            say.text("it reaches no manager ({}), so it could not join again after leaving", fence.answers_of(peers)),
             "Nothing was changed. Repair the network first",
         )
 
@@ -208,7 +209,7 @@ def _has_files(directory: Path) -> bool:
         return False
     except OSError as error:
         attempted = f"check that {directory} holds no state that joining a swarm would delete"
-        raise PermissionDenied(attempted, error.strerror or str(error), "Run the task with become") from error
+        raise PermissionDenied(attempted, say.quoted(error.strerror or error), "Run the task with become") from error
 
 
 # -- what is needed ------------------------------------------------------------------------------------------------
@@ -257,7 +258,7 @@ def member_step(
 
 
 def _by_manager(found: Survey, role: str) -> Json:
-    """The remedy and details for a role change that a manager must make."""
+    """Return the remedy and details for a role change that a manager must make."""
     verb = "Promote" if role == "manager" else "Demote"
     node_id = found.local.node_id if found.local else ""
     module_call = f"quorate.swarm.swarm_node with node {node_id} and role {role}"
@@ -303,7 +304,7 @@ def _leave_step(attempted: str, found: Survey, *, has_state: bool, force: bool) 
         return "leave"
     if found.error is not None:
         remedy = "Repair it first, or set force to leave anyway"
-        raise Refused(attempted, f"{found.error.cause}; leaving deletes its state", remedy)
+        raise Refused(attempted, say.text("{}; leaving deletes its state", found.error.cause), remedy)
     if found.health is not None and found.health.managers == 1:
         raise Refused(
             attempted,
@@ -343,7 +344,7 @@ def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
         raise
     except SwarmError as error:
         if survey(engine, timeout=0).state == "inactive":
-            message = error.details.get("message") or error.cause
+            message = say.quoted(error.details["message"]) if error.details.get("message") else error.cause
             remedy = f"Check the token, the addresses, and {_PORTS_ARE_OPEN}"
             if "advertised address" in message:
                 remedy = (
@@ -351,7 +352,7 @@ def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
                     "that this has left in the node list (swarm_node with state absent and force)"
                 )
             attempted = f"join the swarm at {', '.join(params['remote_addresses'])}"
-            raise EngineError(attempted, f"the engine answered: {message}", remedy, **error.details) from error
+            raise EngineError(attempted, "the engine answered: " + message, remedy, **error.details) from error
     return _wait_until_member(host)
 
 
@@ -376,7 +377,7 @@ def _wait_until_member(host: Host) -> Survey:
         tolerate=ELECTION_ERRORS,
     )
     seen = role_of(found)
-    words = found.local.error if found.local else ""
+    words = say.quoted(found.local.error if found.local else "")
     if seen == role:
         return found
     if seen in ("manager", "worker"):
@@ -385,9 +386,9 @@ def _wait_until_member(host: Host) -> Survey:
     if seen == "error":
         host.engine.leave()
     if seen in ("error", "inactive"):
-        cause = f"the engine gave up: {words or 'it is in no swarm'}"
+        cause = say.text("the engine gave up: {}", words or "it is in no swarm")
         raise EngineError(attempted, cause, f"Check the addresses, and {_PORTS_ARE_OPEN}")
-    cause = f"timed out after {timeout:g} s; its state is {seen}" + (f" ({words})" if words else "")
+    cause = f"timed out after {timeout:g} s; its state is {seen}" + (say.text(" ({})", words) if words else "")
     remedy = (
         f"The engine may still be trying. Check {_PORTS_ARE_OPEN}. Run again, or leave with state=absent and force=true"
     )
@@ -421,7 +422,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
                 raise Refused(
                     "quarantine the state of a stopped engine",
                     f"no engine answers at {engine.base_url}, but the service of this host is up",
-                    "Correct docker_host or service_name",
+                    say.text("Correct docker_host or {}", say.option("service_name")),
                 )
             host.state.require_renamable()
             require_engine_service(host)
@@ -434,7 +435,7 @@ def leave(host: Host, found: Survey, *, force: bool, start: bool = True) -> Path
         except SwarmError as error:
             if aside is None:
                 raise
-            cause = f"{error.cause}; the old state is in {aside}"
+            cause = say.text("{}; the old state is in {}", error.cause, aside)
             raise DaemonFailed(error.attempted, cause, error.remedy, quarantine=str(aside)) from error
         engine.close()
     wait_for(

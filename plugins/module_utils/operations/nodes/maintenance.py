@@ -13,6 +13,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ... import say
 from ...engine.model import Node, is_version
 from ...engine.quorum import managers_of, stop_reasons
 from ...engine.services.storage import Policy
@@ -48,13 +49,17 @@ from .role_wait import wait_for_role
 # -- decisions -----------------------------------------------------------------------------------------------------
 
 
+def _taking_out(node: Node) -> str:
+    return say.text("take {} out of service", node.name)
+
+
 def require_others_in_service(nodes: t.Iterable[Node], node: Node, together: t.Sequence[str]) -> None:
     """Refuse to take a node out of service while others are, except those with these IDs."""
     others = [other.name for other in nodes if IN_MAINTENANCE in other.labels and other.id not in (node.id, *together)]
     if others and is_refused(Operation.MAINTAIN, Ongoing.MAINTENANCE):
         raise Refused(
-            f"take {node.name} out of service",
-            f"{', '.join(others)} is still in maintenance",
+            _taking_out(node),
+            say.text("{} is still in maintenance", say.join(", ", others)),
             "If no other run is active, run again to resume with that node",
             nodes=others,
         )
@@ -69,12 +74,8 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_outage:
     members = managers_of(nodes)
     is_outage_unavoidable = len(members) <= 2 and all(other.is_reachable for other in members if other != node)
     if reasons and not (is_outage_unavoidable and allow_outage):
-        remedy = (
-            "Set allow_outage to accept that the swarm cannot be managed meanwhile"
-            if is_outage_unavoidable
-            else reasons[0].remedy
-        )
-        raise Refused(f"take {node.name} out of service", reasons[0].message, remedy)
+        allow = say.capitalized(say.switch("allow_outage")) + " to accept that the swarm cannot be managed meanwhile"
+        raise Refused(_taking_out(node), reasons[0].message, allow if is_outage_unavoidable else reasons[0].remedy)
 
 
 # -- acting --------------------------------------------------------------------------------------------------------
@@ -128,7 +129,7 @@ class Maintenance:
             self.engine, Policy.from_options(self.params), here=self.here.id if self.here else ""
         )
         load = plan_drain(node, as_in_service(workloads), Event.MAINTAIN, avoid=together)
-        load.impact.require_data_stays(f"take {node.name} out of service")
+        load.impact.require_data_stays(_taking_out(node))
         if not self.params["allow_outage"]:
             require_room(load, allowed_by="allow_outage")
         has_others = node.manager is not None and len(managers_of(self.nodes)) > 1
@@ -160,7 +161,7 @@ class Maintenance:
         """Refuse to overlap with another run, or to lose the quorum. A restore waits for a node that is already out."""
         require_others_in_service(nodes, self.node, self.params["together"])
         if IN_MAINTENANCE not in self.node.labels:
-            refusal = restore_in_progress(f"take {self.node.name} out of service", self.engine.services())
+            refusal = restore_in_progress(_taking_out(self.node), self.engine.services())
             if refusal:
                 raise refusal
         require_quorum_without(nodes, self.node, allow_outage=self.params["allow_outage"])
@@ -179,7 +180,7 @@ class Maintenance:
         timeout = self.timeout
         if absence is None:
             return False
-        attempted = f"put {self.node.name} back into service"
+        attempted = say.text("put {} back into service", self.node.name)
         if absence.run != self.params["run"]:
             raise Refused(attempted, "another run has taken it over", "Let that run finish")
         found = survey(self.engine, timeout=timeout, settled=True, awaited=[self.node.id])
@@ -232,13 +233,13 @@ class Maintenance:
 
     def _change(self, **change: t.Any) -> None:
         self.engine.update_node(
-            self.node.id, functools.partial(changed_spec, **change), attempted=f"change {self.node.name}"
+            self.node.id, functools.partial(changed_spec, **change), attempted=say.text("change {}", self.node.name)
         )
 
     def _wait_for_log(self) -> None:
         """Wait until this manager has the raft log of the others. Until then, no other manager may stop."""
         newest = self.engine.touch_node(self.node.id)
-        attempted = f"catch up with the raft log on {self.node.name}"
+        attempted = say.text("catch up with the raft log on {}", self.node.name)
         wal.wait_for_entry(self.host.state.path, newest, attempted=attempted, timeout=self.timeout)
 
     def _undo_after(self, error: SwarmError, absence: MaintenanceRecord) -> SwarmError:
@@ -250,9 +251,9 @@ class Maintenance:
             return changed_spec(spec, availability=absence.availability, labels={IN_MAINTENANCE: None})
 
         try:
-            self.engine.update_node(self.node.id, change, attempted=f"change {self.node.name}")
+            self.engine.update_node(self.node.id, change, attempted=say.text("change {}", self.node.name))
         except SwarmError as second:
-            outcome = f"; it is still out of service: {second.cause}"
+            outcome = say.text("; it is still out of service: {}", second.cause)
             remedy = "Run again to resume with that node"
         else:
             outcome = "; it is back in service"
@@ -261,5 +262,5 @@ class Maintenance:
                 if not any(node.id == self.node.id and IN_MAINTENANCE in node.labels for node in self.engine.nodes()):
                     release(self.engine, self.node.id, timeout=self.timeout, grace=0)
             except SwarmError as second:
-                outcome += f", but its tasks are still held: {second.cause}"
-        return type(error)(f"take {self.node.name} out of service", f"{error.cause}{outcome}", remedy, **error.details)
+                outcome += say.text(", but its tasks are still held: {}", second.cause)
+        return type(error)(_taking_out(self.node), error.cause + outcome, remedy, **error.details)

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ... import say
 from ...address import host_of
 from ...engine.survey import survey
 from ...errors import Refused
@@ -47,10 +48,8 @@ def reconnect(host: Host) -> ReconnectResult:
         return ReconnectResult(changed=False, node_id=facts.node_id or "", managers=known)
     managers = [(node_id, address) for node_id, address in given if address in alive]
     if not managers:
-        answers = "; ".join(f"{peer.address}: {peer.detail}" for peer in peers)
-        raise Refused(
-            _ATTEMPTED, f"it reaches none of them ({answers})", "Nothing was changed. Repair the network first"
-        )
+        cause = say.text("it reaches none of them ({})", fence.answers_of(peers))
+        raise Refused(_ATTEMPTED, cause, "Nothing was changed. Repair the network first")
     require_startable(host, attempted=_ATTEMPTED)
     if not host.check:
         _restart_with(host, managers)

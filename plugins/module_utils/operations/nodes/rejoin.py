@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carry a host's network settings and standalone containers across its leaving and joining."""
+"""Preserve a host's network settings and standalone containers while it leaves and rejoins a swarm."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from ..hosts.forwarding import own_addresses
 
 
 def unfinished(host: Host) -> RejoinRecord | None:
-    """The record of an interrupted rejoin of the swarm in `cluster_id`."""
+    """Return the record of an interrupted rejoin of the swarm in `cluster_id`."""
     cluster_id = host.params["cluster_id"]
     record = rejoin_record.read(host.state.path) if cluster_id else None
     return record if record and record.cluster_id == cluster_id else None
 
 
 def record_of_node(host: Host, node_id: str, earlier: RejoinRecord | None) -> RejoinRecord:
-    """The record of the node that is about to leave. Its own settings are newer than those of an unfinished rejoin."""
+    """Return the record of the node that is about to leave. Its own settings are newer than those of an unfinished rejoin."""
     network = read_network_settings(host.state.path)
     if earlier:
         return dataclasses.replace(earlier, network=network) if network and node_id else earlier
@@ -46,7 +46,7 @@ def save(host: Host, record: RejoinRecord, *, with_containers: bool) -> RejoinRe
 
 
 def network_settings(host: Host, record: RejoinRecord | None) -> NetworkSettings:
-    """The settings to join with: the module's options, completed by those of the previous node."""
+    """Return the settings to join with: the module's options, completed by those of the previous node."""
     params = host.params
     given = NetworkSettings(params["advertise_address"], params["listen_address"], params["data_path_address"])
     if record is None or record.network == NetworkSettings():

@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
+from ... import say
 from ...engine.client import Engine
 from ...engine.model import Node
 from ...engine.services.storage import Policy
@@ -33,13 +34,14 @@ def wait_for_role(engine: Engine, node: Node, role: str, *, timeout: float) -> N
 
 def wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *, timeout: float) -> None:
     """Wait for one of these results of node_rules.membership(). Raises TimedOut."""
+    name = say.node(node.hostname) or "that node"
     wait_for(
         lambda: node_rules.membership(engine.nodes(), node.id),
         lambda seen: seen in wanted,
-        attempted=f"confirm the change of {node.name} in the node list",
+        attempted=say.text("confirm the change of {} in the node list", node.name),
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
-        remedy=f"Check the engine's journal on {node.hostname or 'that node'}; the managers must reach it at port 2377",
+        remedy=say.text("Check the engine's journal on {}; the managers must reach it at port 2377", name),
     )
 
 
@@ -59,18 +61,18 @@ def _may_have_locked_itself(engine: Engine, node: Node, *, timeout: float) -> bo
 
 
 def _wait_with_tasks_held(engine: Engine, node: Node, *, timeout: float) -> None:
-    """Keep Swarm from starting the node's tasks elsewhere on empty volumes. They stay held if the wait fails."""
+    """Wait for a promotion, and hold the node's tasks on their local data meanwhile. They stay held if the wait fails."""
     owns_holds = False
     outcome = "Its tasks with local data wait for it"
     try:
         owns_holds = not NodeHolds(engine, node.id).records  # else the caller releases them
         hold(engine, impact_of(read_workloads(engine, Policy()), [node.id], Event.RESTART), timeout=timeout)
     except SwarmError as error:  # the promotion may still succeed
-        outcome = f"Its tasks may have moved: {error}"
+        outcome = say.text("Its tasks may have moved: {}", error)
     try:
         wait_for_membership(engine, node, _MEMBER, timeout=timeout)
     except TimedOut as error:
-        error.remedy += f". If that engine is locked, run docker swarm unlock there. {outcome}"
+        error.remedy += ". If that engine is locked, run docker swarm unlock there. " + outcome
         raise
     if owns_holds:
         release(engine, node.id, timeout=timeout, grace=0)

@@ -19,6 +19,7 @@ import socket
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...errors import Refused
 from ...file_names import KNOWN_MANAGERS
 from ...host.daemon import has_systemd, run_checked, run_in_transient_unit
@@ -46,9 +47,8 @@ def placement(
     try:
         wanted = ipaddress.IPv4Address(address)
     except ValueError:
-        remedy = (
-            "Correct it, or add an IPv6 address by hand: ip address add ADDRESS/PREFIX dev INTERFACE preferred_lft 0"
-        )
+        command = say.command("ip address add ADDRESS/PREFIX dev INTERFACE preferred_lft 0")
+        remedy = say.text("Correct it, or add an IPv6 address by hand: {}", command)
         raise Refused(attempted, "it is not an IPv4 address", remedy) from None
     subnets = set()
     for known in addresses:
@@ -79,7 +79,8 @@ def require_free(run: Runner, place: HostAddress) -> None:
     try:
         send_arp_request(place)
     except OSError as error:
-        cause = f"the check for an address conflict failed on {place.interface} ({error.strerror})"
+        reason = say.quoted(error.strerror)
+        cause = say.text("the check for an address conflict failed on {} ({})", place.interface, reason)
         raise Refused(attempted, cause, "Check that the interface is up, and run the task with become") from error
     peer = probe(place.address, cluster_id="", timeout=2.0)
     known = wait_for(
@@ -91,12 +92,12 @@ def require_free(run: Runner, place: HostAddress) -> None:
     if "lladdr" in known:
         answer = f"a host on {place.interface} with the MAC address {known.split('lladdr')[1].split()[0]}"
     elif peer.state != "silent":
-        answer = f"port 2377 there ({peer.detail})"
+        answer = say.text("port 2377 there ({})", peer.detail)
     else:
         return
     raise Refused(
         attempted,
-        f"another host has it: {answer} answers",
+        say.text("another host has it: {} answers", answer),
         "Shut that host down, or remove the address from it. If a router answers for every address (proxy ARP), assign the "
         "address through your network's configuration",
     )
@@ -192,7 +193,7 @@ def remove_address(run: Runner, place: HostAddress) -> None:
 
 
 def _removal_unit(place: HostAddress) -> str:
-    """The name of the transient systemd service that removes an address."""
+    """Return the name of the transient systemd service that removes an address."""
     return f"quorate-swarm-address-{place.address}"
 
 

@@ -12,6 +12,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Node
 from ...engine.services.activity import Activity
@@ -31,7 +32,7 @@ from ...engine.services.creation import (
 from ...engine.services.host_storage import HostStorage
 from ...engine.services.placement import SchedulerNode, may_run, qualifies
 from ...engine.services.storage import Policy, local_data, mounts_of
-from ...errors import Refused, SwarmError, UpdateFailed
+from ...errors import Refused, UpdateFailed
 from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
@@ -51,9 +52,11 @@ from .former_swarm import Objects, look_up_here, open_former_swarm, read_objects
 from .recreate import ObjectChange, Recreation
 from .selection import PREDEFINED, ObjectSelection, choose, key_of, named, needed_by, resolve_selectors
 
-_DATA_REMEDY = (
-    "Nothing was changed. Make the node available, or put the only copy of the data on a node that may run the service. "
-    "If the data is not needed, list it in disposable_volumes, or set allow_empty_volumes to true"
+_DATA_REMEDY = say.text(
+    "Nothing was changed. Make the node available, or put the only copy of the data on a node that may run the "
+    "service. If the data is not needed, list it in {}, or {}",
+    say.option("disposable_volumes"),
+    say.switch("allow_empty_volumes", " to true"),
 )
 
 
@@ -71,6 +74,7 @@ class BringBack:
         self.params = host.params
         self.names = parse_object_names(self.params["objects"])
         self.attempted = f"bring back {', '.join(map(str, self.names))}"
+        self.archive_name = self.params["archive_name"] or self.params["archive"]
         self.live = read_objects(self.engine)
         self.by_name = {(kind, name_of(found)): found for kind in KINDS for found in self.live[kind]}
         self.ids: dict[str, str] = {}  # the current ID for each former one
@@ -86,17 +90,6 @@ class BringBack:
 
     def run(self) -> SuccessPart:
         """Recreate the objects. Partial results are reported as they become known, so that a failure returns them too."""
-        try:
-            return self._run()
-        except SwarmError as error:
-            path = self.params["archive"]
-            name = self.params["archive_name"]
-            if path and name:
-                error.attempted = error.attempted.replace(path, name)
-                error.cause = error.cause.replace(path, name)
-            raise
-
-    def _run(self) -> SuccessPart:
         self._read()
         changes = self._changes()
         changes += self._unfinished({id_of(change.now) for change in changes if change.now})
@@ -156,8 +149,11 @@ class BringBack:
         if not self.is_same_swarm and not self.params["allow_other_swarm"]:
             raise Refused(
                 self.attempted,
-                f"the archive {self.params['archive']} belongs to swarm {cluster_id}, but this is swarm {self.live['swarm'][0]['ID']}",
-                "Use an archive of this swarm, or set allow_other_swarm to true to copy from the other one",
+                f"the archive {self.archive_name} belongs to swarm {cluster_id}, but this is swarm {self.live['swarm'][0]['ID']}",
+                say.text(
+                    "Use an archive of this swarm, or {} to copy from the other one",
+                    say.switch("allow_other_swarm", " to true"),
+                ),
             )
 
     def _select(self) -> ObjectSelection:
@@ -171,7 +167,7 @@ class BringBack:
                 self.selection.left_out[key_of(found)] = "job" if self.params["everything"] else "finished"
 
     def _to_update(self) -> list[PastObject]:
-        """The existing services that get their former spec."""
+        """Return the existing services that get their former spec."""
         return named(self.words, self.known.values(), self.by_name) if self.params["archive"] else []
 
     def _service_names(self) -> set[str]:
@@ -198,7 +194,7 @@ class BringBack:
         return {id_of(found): found for kind in KINDS for found in self.then.get(kind, ())}
 
     def _former_body(self, past: PastObject) -> tuple[Json, list[str]]:
-        """The body that recreates an object, and what is substituted in it."""
+        """Return the body that recreates an object, and what is substituted in it."""
         answer = self.answers[past.id]
         if past.kind == "services":
             return self._former_service(answer["Spec"])
@@ -231,7 +227,7 @@ class BringBack:
     # -- the plan --------------------------------------------------------------------------------------------------
 
     def _changes(self) -> list[ObjectChange]:
-        """What is created or updated, in the order in which it is done."""
+        """Return what is created or updated, in the order in which it is done."""
         asked_for = {found.id for found in [*self.selection.missing, *self.selection.present]}
         changes = []
         for past in self.wanted.values():
@@ -257,7 +253,7 @@ class BringBack:
         )
 
     def _plan_references(self, change: ObjectChange, service: PastObject) -> None:
-        """Name each secret, config and network that a service gets in place of the one that it had."""
+        """Record each secret, config and network that a service gets as a substitute for its former one."""
         recreated = {key_of(found): found.id for found in self.wanted.values()}
         for found in needed_by([service], self.known.values()):
             what = f"{found.kind[:-1]} {found.name}"
@@ -293,7 +289,7 @@ class BringBack:
             change.entry.substitutions.append("its current registry login")
 
     def _unfinished(self, planned: t.Container[str]) -> list[ObjectChange]:
-        """The services that an earlier run has left with a temporary placement. restore_data resumes its own."""
+        """Return the services that an earlier run has left with a temporary placement. restore_data resumes its own."""
         changes = []
         for now in self.live["services"]:
             if recorded_slots(now["Spec"]) and not restored_point(now["Spec"]) and now["ID"] not in planned:
@@ -304,7 +300,7 @@ class BringBack:
         return changes
 
     def _nodes(self) -> list[Json]:
-        """The nodes as they will be when the tasks start."""
+        """Return the nodes as they will be when the tasks start."""
         return [{**node, "Spec": resumed(node["Spec"])} for node in self.live["nodes"]]
 
     @functools.cached_property
@@ -338,7 +334,7 @@ class BringBack:
         change.placement = placement = self._plan_placement(change)
         change.entry.data = [
             *placement.lines,
-            *(f"possibly WITHOUT ITS DATA, as {problem}" for problem in placement.problems),
+            *("possibly WITHOUT ITS DATA, as " + problem for problem in placement.problems),
         ]
         if change.entry.cannot_run:
             placement.slots = {}
@@ -346,7 +342,7 @@ class BringBack:
             change.entry.stops_first = change.now["ServiceStatus"]["RunningTasks"] > 0
 
     def _was_failing(self, former_id: str, name: str) -> bool:
-        """Whether a service need not work, because it did not before, and the user has not named it."""
+        """Whether a service was already failing and the user has not named it, so that it need not run."""
         was_broken = self.activities.get(former_id) in (Activity.FAILING, Activity.NEVER_STARTED)
         return was_broken and f"service/{name}" not in self.words
 
@@ -413,7 +409,8 @@ class BringBack:
         services = [found for found in self.wanted.values() if found.kind == "services"]
         relied_on = {key_of(found) for found in [*self.selection.present, *needed_by(services, self.known.values())]}
         problems = [
-            f"network {network['Name']} exists, but the swarm never allocated it (docker network rm {network['Name']})"
+            f"network {network['Name']} exists, but the swarm never allocated it "
+            + say.text("({})", say.command("docker network rm {}", network["Name"]))
             for network in self.live["networks"]
             if not network["Driver"] and ("networks", network["Name"]) in relied_on
         ]
@@ -428,22 +425,22 @@ class BringBack:
                 )
         if problems:
             raise Refused(
-                self.attempted, "; ".join(problems), "Nothing was changed. Fix the conflict, or exclude the object"
+                self.attempted, say.join("; ", problems), "Nothing was changed. Fix the conflict, or exclude the object"
             )
         problems = [
-            f"service {change.entry.name}: {problem}" for change in changes for problem in change.placement.problems
+            f"service {change.entry.name}: " + problem for change in changes for problem in change.placement.problems
         ]
         if problems and not self.swarm.policy.allow_empty:
-            raise Refused(self.attempted, "; ".join(problems), _DATA_REMEDY)
+            raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY)
 
     def _leave_out_restoring(self) -> None:
-        """Name the services that were asked for, and stay stopped until restore_data has finished."""
+        """Mark the requested services as left out that stay stopped until restore_data has finished."""
         for key in map(key_of, self.selection.present):
             if key[0] == "services" and restored_point(self.by_name[key]["Spec"]):
                 self.selection.left_out[key] = "restoring"
 
     def _predecessors(self, *kinds: str) -> dict[tuple[str, str], PastObject]:
-        """The last removed or archived version of each requested object of these kinds that exists."""
+        """Return the last removed or archived version of each requested object of these kinds that exists."""
         present = {key_of(found) for found in self.selection.present if found.kind in kinds}
         ordered = sorted(self.known.values(), key=lambda found: (not found.removed, found.removed))
         return {
@@ -451,7 +448,7 @@ class BringBack:
         }
 
     def _lacking_tasks(self) -> list[str]:
-        """The services that are back but do not run, as after a run that could not start them."""
+        """Return the services that are back but do not run, as after a run that could not start them."""
         names = []
         for key, former in sorted(self._predecessors("services").items()):
             status = self.by_name[key]["ServiceStatus"]
@@ -462,18 +459,18 @@ class BringBack:
         return names
 
     def _replaced(self) -> list[SwarmObject]:
-        """The secrets and configs that were asked for, and exist with another value than the last former one."""
+        """Return the secrets and configs that were asked for, and exist with another value than the last former one."""
         former = self._predecessors("secrets", "configs")
         return [
             SwarmObject(kind, name) for (kind, name), found in sorted(former.items()) if self._has_other_value(found)
         ]
 
     def _unchanged(self, changes: t.Sequence[ObjectChange]) -> list[ObjectOutcome]:
-        """The existing objects to report beside the changes."""
+        """Return the existing objects to report beside the changes."""
         return []
 
     def _prepare(self) -> bool:
-        """Do what has to precede the changes. Returns whether that changes anything."""
+        """Apply the settings that the objects depend on. Returns whether that changes anything."""
         return False
 
     def _require_running(self, changes: t.Iterable[ObjectChange]) -> None:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import contextlib
 import shutil
 import typing as t
-from pathlib import Path
+from pathlib import Path, PosixPath
 
 from ...encoding import Json
 from ...engine.client import Engine
@@ -36,6 +36,15 @@ Objects = dict[str, list[Json]]
 Result = t.TypeVar("Result")
 
 
+class _NamedPath(PosixPath):
+    """The path of a temporary copy, which messages show by the name of its original."""
+
+    shown: str | None = None
+
+    def __format__(self, spec: str) -> str:
+        return format(self.shown or str(self), spec)
+
+
 class FormerSwarm:
     """A copy of a manager's state directory.
 
@@ -53,11 +62,11 @@ class FormerSwarm:
         self.objects = past_objects(copy, self._keys, lambda kind, dummy: kind in ("services", "networks"))
 
     def look_up(self, service_names: t.Container[str]) -> Lookup:
-        """See raft.lookup.look_up()."""
+        """Read tasks, host names and digests from the copy; see raft.lookup.look_up()."""
         return look_up(self._copy, self._keys, service_names)
 
     def activities(self) -> dict[str, Activity]:
-        """What each service was doing last, by ID. One that an operation had stopped or held is left out."""
+        """Return what each service was doing last, by ID. One that an operation had stopped or held is left out."""
         return {
             service["ID"]: activity_of(service["Spec"], map(Task.from_api, tasks))
             for service, tasks in last_workloads(self._copy, self._keys)
@@ -65,7 +74,7 @@ class FormerSwarm:
         }
 
     def with_values(self, ids: t.Collection[str]) -> dict[str, PastObject]:
-        """These objects by ID, with the values of secrets and configs."""
+        """Return these objects by ID, with the values of secrets and configs."""
         found = past_objects(self._copy, self._keys, lambda dummy, object_id: object_id in ids)
         return {object_id: found[object_id] for object_id in ids}
 
@@ -96,7 +105,9 @@ def open_former_swarm(host: Host) -> t.Iterator[FormerSwarm]:
     with create_drill_folder(host.state) as folder:
         if host.params["archive"]:
             keys = parse_unlock_keys(host.params["unlock_keys"])
-            with open_in_work_folder(Path(host.params["archive"]), unlock_keys=keys, folder=folder) as found:
+            archive = _NamedPath(host.params["archive"])
+            archive.shown = host.params["archive_name"]
+            with open_in_work_folder(archive, unlock_keys=keys, folder=folder) as found:
                 yield FormerSwarm(found.copy, found.unlock_key, found.contents.cluster_object.id, folder)
             return
         copy = folder / "copy"
@@ -130,7 +141,7 @@ def _while_running(host: Host, read: t.Callable[[], Result]) -> Result:
 
 
 def _own_unlock_key(host: Host, state_dir: Path) -> bytes | None:
-    """The key that opens this manager's state directory, or a copy of it; None without autolock."""
+    """Return the key that opens this manager's state directory, or a copy of it; None without autolock."""
     texts = list(host.params["unlock_keys"] or ())
     current = host.engine.unlock_key()
     if current:
@@ -141,7 +152,7 @@ def _own_unlock_key(host: Host, state_dir: Path) -> bytes | None:
 
 
 def read_objects(engine: Engine) -> Objects:
-    """The objects of a swarm by kind, as the API returns them. `swarm` has one entry, without the join tokens."""
+    """Return the objects of a swarm by kind, as the API returns them. `swarm` has one entry, without the join tokens."""
     networks = engine.networks()
     return {
         "networks": [found for found in networks if found["Scope"] == "swarm"],

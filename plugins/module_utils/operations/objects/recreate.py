@@ -8,12 +8,14 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.services.activity import activity_of
 from ...engine.services.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
 from ...engine.services.running_tasks import has_all_tasks, update_state
+from ...engine.services.task_errors import show_tasks
 from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
 from ...raft.past import KINDS
 from ...results.bring_back import ObjectOutcome
@@ -53,7 +55,7 @@ class ObjectChange:
 
 
 def differences_from(kind: str, wanted: Json, found: Json) -> list[str]:
-    """The fields in which an object of the swarm differs from a body, apart from the value of a secret or config."""
+    """Return the fields in which an object of the swarm differs from a body, apart from the value of a secret or config."""
     actual = body_of(
         kind,
         found,
@@ -83,7 +85,7 @@ class Recreation:
         self._failures: list[SwarmError] = []
 
     def apply(self, changes: t.Sequence[ObjectChange]) -> None:
-        """Raises SwarmError when an object could not be created, or a service that should run does not."""
+        """Create and update the objects, and verify them. Raises SwarmError when an object could not be created, or a service that should run does not."""
         for change in changes:
             if change.now:
                 self._update(change)
@@ -110,7 +112,7 @@ class Recreation:
         if len(self._failures) == 1:
             raise self._failures[0]
         if self._failures:
-            raise UpdateFailed("start all services", " ".join(map(str, self._failures)))
+            raise UpdateFailed("start all services", say.join(" ", map(str, self._failures)))
 
     def _attempt(self, step: t.Callable[[], None]) -> bool:
         """Run a step whose failure must not keep other services from starting. Returns whether it succeeded."""
@@ -122,7 +124,7 @@ class Recreation:
         return True
 
     def _first_body(self, change: ObjectChange) -> Json:
-        """The body of the first request. A service whose tasks will be placed gets no new task yet."""
+        """Return the body of the first request. A service whose tasks will be placed gets no new task yet."""
         body = with_ids(change.body, self._ids)
         placement = change.placement
         if not placement.slots:
@@ -180,7 +182,7 @@ class Recreation:
                     waiting[service_id] = self._describe_tasks(service, own)
             return list(waiting.values())
 
-        names = " ".join(change.entry.name for change in started.values())
+        command = show_tasks(*(change.entry.name for change in started.values()))
         try:
             wait_for(
                 look,
@@ -188,7 +190,7 @@ class Recreation:
                 attempted="start the tasks of the services",
                 timeout=self._timeout,
                 tolerate=(Unsettled,),
-                remedy=f"All objects exist. To see what keeps the tasks from running, run: docker service ps --no-trunc {names}",
+                remedy=say.text("All objects exist. To see what keeps the tasks from running, run: {}", command),
             )
         finally:
             for service_id, placer in self._placers.items():
@@ -196,7 +198,7 @@ class Recreation:
                     self._attempt(placer.finish)
 
     def _describe_tasks(self, service: Json, tasks: t.Iterable[Task]) -> str:
-        """How many tasks of a service run, and the error of the last one that failed."""
+        """Say how many tasks of a service run, and the error of the last one that failed."""
         status = service["ServiceStatus"]
         failed = [task for task in tasks if task.error]
         error = max(failed, key=lambda task: task.created).error if failed else "none has failed"
@@ -219,6 +221,6 @@ class Recreation:
                 continue
             entry.differences = differences_from(entry.kind, with_ids(change.body, self._ids), found)
             if _has_failed(found):
-                cause = found["UpdateStatus"].get("Message") or update_state(found)
-                remedy = f"See docker service ps --no-trunc {entry.name}"
+                cause = say.quoted(found["UpdateStatus"].get("Message") or update_state(found))
+                remedy = say.text("See {}", show_tasks(entry.name))
                 self._failures.append(UpdateFailed(f"update the service {entry.name}", cause, remedy))

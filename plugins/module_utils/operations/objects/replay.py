@@ -11,6 +11,7 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Node, replicas_of
 from ...engine.services.activity import Activity
@@ -44,14 +45,14 @@ _SETTINGS: dict[str, tuple[str, ...]] = {
 
 
 def node_settings(then: Json, now: Json) -> Json:
-    """The labels and availability that a node inherits from a former one. It keeps its other labels."""
+    """Return the labels and availability that a node inherits from a former one. It keeps its other labels."""
     labels = {name: text for name, text in (then.get("Labels") or {}).items() if is_passed_on(name)}
     changed = changed_spec(now, availability=then["Availability"], labels=labels)
     return {name: changed[name] for name in ("Labels", "Availability")}
 
 
 def former_specs(former: t.Iterable[Json], successors: NodeMap) -> dict[str, Json]:
-    """The merged specs of its predecessors for each node that has any, by ID. Raises Refused if their labels conflict.
+    """Return the merged specs of its predecessors for each node that has any, by ID. Raises Refused if their labels conflict.
 
     Of several with one host name, the newest that was not down counts.
     """
@@ -66,14 +67,14 @@ def former_specs(former: t.Iterable[Json], successors: NodeMap) -> dict[str, Jso
             predecessors.setdefault(successor.id, {})[successors.hostname_of(then["ID"])] = settings
     specs = {}
     for node_id, node in present.items():
-        remedy = f"Choose each value with: docker node update --label-add LABEL=VALUE {node_id}"
+        remedy = "Choose each value with: " + say.command("docker node update --label-add LABEL=VALUE {}", node_id)
         merged = merged_settings(predecessors[node_id], node.labels, host=node.name, remedy=remedy)
         specs[node_id] = {"Labels": merged.labels, "Availability": merged.availability}
     return specs
 
 
 def swarm_settings(then: Json, now: Json) -> Json:
-    """The sections of the swarm's spec, with the former swarm's values where they can be changed."""
+    """Return the sections of the swarm's spec, with the former swarm's values where they can be changed."""
     wanted = {}
     for section, fields in _SETTINGS.items():
         former_section = then.get(section) or {}
@@ -85,7 +86,7 @@ def swarm_settings(then: Json, now: Json) -> Json:
 
 
 def settings_left_out(then: Json, now: Json) -> list[str]:
-    """The fields in which two swarms differ that are fixed by docker swarm init, or that involve keys."""
+    """Return the fields in which two swarms differ that are fixed by docker swarm init, or that involve keys."""
 
     def fixed(swarm: Json) -> Json:
         spec = swarm["Spec"]
@@ -110,7 +111,7 @@ class Replay(BringBack):
 
     def __init__(self, host: Host) -> None:
         super().__init__(host)
-        self.attempted = f"replay the archive {self.params['archive']}"
+        self.attempted = f"replay the archive {self.archive_name}"
         self.excluded = parse_object_names(self.params["but"])
 
     def _require_source(self, cluster_id: str) -> None:
@@ -151,7 +152,7 @@ class Replay(BringBack):
                 raise Refused(self.attempted, cause, "Create one of that name first, or leave out its services too")
 
     def _to_update(self) -> list[PastObject]:
-        """The services that an earlier run has created without tasks, if they start now."""
+        """Return the services that an earlier run has created without tasks, if they start now."""
         services = [found for found in self.selection.present if found.kind == "services"]
         unstarted = [found for found in services if is_unstarted(self.by_name[key_of(found)]["Spec"])]
         return unstarted if self.params["start"] else []
@@ -167,7 +168,7 @@ class Replay(BringBack):
             change.entry.substitutions += [f"the archive's {path} instead of the current value" for path in edited]
 
     def _plan_tasks(self, change: ObjectChange) -> None:
-        """A service that cannot run stays without tasks, so that a later run can still adapt its constraints and place its tasks.
+        """Plan the tasks of a service. One that cannot run gets none, so that a later run can still adapt and place it.
 
         One that had never started is created as it was, and waits for a node as it did.
         """

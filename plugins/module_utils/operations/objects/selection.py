@@ -97,7 +97,7 @@ def _went_with_its_stack(found: PastObject, past: t.Iterable[PastObject], live: 
 def choose_all(
     only: t.Collection[str], excluded: t.Collection[str], past: t.Iterable[PastObject], live: t.Container[Key]
 ) -> ObjectSelection:
-    """Choose for replay. A job would run again, so `only` has to name it as a service.
+    """Select the objects for replay. A job would run again, so `only` has to name it as a service.
 
     Raises:
         Refused: A selector in `only` matches nothing in the archive.
@@ -141,7 +141,7 @@ def require_known(word: str, known: t.Collection[PastObject], attempted: str, ca
 def named(
     words: t.Container[str], past: t.Iterable[PastObject], live: t.Container[tuple[str, str]]
 ) -> list[PastObject]:
-    """The archived services that still exist, and that a selector names exactly."""
+    """Return the archived services that still exist, and that a selector names exactly."""
     return [
         found
         for found in past
@@ -153,7 +153,7 @@ def named(
 
 
 def needed_by(services: t.Iterable[PastObject], past: t.Iterable[PastObject]) -> list[PastObject]:
-    """The secrets, configs and networks that services refer to: found by searching their specs for the random IDs."""
+    """Return the secrets, configs and networks that services refer to: found by searching their specs for the random IDs."""
     specs = [service.spec.octets() for service in services if service.kind == "services"]
     needed = []
     for found in past:

@@ -53,7 +53,7 @@ from ...state.relocation import raft_address, relocate
 from ...wait import wait_for
 from ...workloads.archived_servers import archived_servers
 from ..hosts.engine_service import require_engine_service
-from ..hosts.fence import SilenceMonitor, probe_all
+from ..hosts.fence import SilenceMonitor, answers_of, probe_all
 from ..hosts.forwarding import own_addresses
 from ..hosts.read_storage import read_storage
 from ..hosts.restart import heal_down_node
@@ -76,6 +76,8 @@ WORKLOAD_OPTIONS: dict[str, t.Any] = {**VOLUMES, **HOST_STORAGE, "keep_parked": 
 ADDRESS_OPTIONS: dict[str, t.Any] = {
     name: {"type": "str", "default": ""} for name in ("advertise_address", "listen_address", "data_path_address")
 }
+#: The first part of a remedy for plan_addresses().
+MOVE_ADDRESS = say.capitalized(say.switch("move_address")) + " to give the manager an address of this host"
 #: The first engine that brings a manager that joins up to date at once. Older ones send it 64 KB of their raft log with
 #: each heartbeat of raft, one a second; measured on 20.10: 19 s for a log of 1.2 MB, 97 s for 4.8 MB. Until then the
 #: second manager of a swarm is joining, and the swarm, of which it is a half, has no quorum.
@@ -99,10 +101,9 @@ def require_fenced(peers: t.Iterable[Peer]) -> None:
     """
     alive = live_peers(peers)
     if alive:
-        answers = "; ".join(f"{peer.address}: {peer.detail}" for peer in alive)
         raise Refused(
             "force a new cluster",
-            f"another manager of this swarm may be alive: {answers}",
+            say.text("another manager of this swarm may be alive: {}", answers_of(alive)),
             "If the swarm still has its quorum, leave it alone, and rejoin the broken manager. If not, stop "
             "docker.socket and docker.service on these hosts first",
             peers=[dataclasses.asdict(peer) for peer in alive],
@@ -110,7 +111,7 @@ def require_fenced(peers: t.Iterable[Peer]) -> None:
 
 
 def incomplete_services(stored: StoredWorkloads, age: int = 0) -> list[str]:
-    """Name the services that were not running in full when the state was copied, `age` seconds ago.
+    """List the services that lacked running tasks when the state was copied, `age` seconds ago.
 
     A task that waits for its restart has the desired state `ready`.
     """
@@ -129,6 +130,10 @@ def incomplete_services(stored: StoredWorkloads, age: int = 0) -> list[str]:
             waiting.add(key)
     incomplete = (service for key, service in stored.services.items() if key in waiting or key not in running)
     return sorted(api_service(service)["Spec"]["Name"] for service in incomplete)
+
+
+def _text_of(error: Exception) -> str:
+    return str(error) if isinstance(error, SwarmError) else say.quoted(error)
 
 
 class ForceNewCluster:
@@ -184,7 +189,7 @@ class ForceNewCluster:
         raise NotImplementedError
 
     def record_success(self) -> None:
-        """Leave a record on the host once nothing is rolled back any more, also if the controller has gone."""
+        """Record the success on the host once no rollback can follow, even if the controller has gone."""
 
     @functools.cached_property
     def copy(self) -> Path:
@@ -209,7 +214,7 @@ class ForceNewCluster:
             check()
 
     def replacement_checks(self) -> list[t.Callable[[], None]]:
-        """The checks of require_replaceable(), for a caller that lists all obstacles."""
+        """Return the checks of require_replaceable(), for a caller that lists all obstacles."""
         return [
             lambda: require_of_engine(self.state.path, self.engine.root_dir()),
             self.state.require_renamable,
@@ -243,7 +248,7 @@ class ForceNewCluster:
                 f"the manager has the raft address {host_of(address)}, which does not lead to this host "
                 f"({', '.join(sorted(own.on_interfaces)) or 'no address'}), so the quorum would be lost as soon as another "
                 "manager joins",
-                f"{remedy}. If that is the host's public address behind NAT, set it as its swarm_advertise_address",
+                remedy + ". If that is the host's public address behind NAT, set it as its swarm_advertise_address",
                 address=host_of(address),
                 archived_address=host_of(address),
             )
@@ -287,7 +292,7 @@ class ForceNewCluster:
         return raft_keys(parse_node_key(read_key_file(directory / NODE_KEY)), self.lone.key)
 
     def peers_of(self, facts: StateFacts) -> list[Peer]:
-        """Ask the other managers that a state directory knows whether they are alive.
+        """Probe the other managers that a state directory lists.
 
         A manager that moves may still run at its old address, and none of the others can run at its new one.
         """
@@ -332,7 +337,7 @@ class ForceNewCluster:
                     self.state.replace_with(self.copy, self.aside)
                 result = self._bring_up(facts)
             except OSError as error:
-                failure = SwarmError("put the state in place", str(error), "Fix this, then run again")
+                failure = SwarmError("put the state in place", say.quoted(error), "Fix this, then run again")
                 self._roll_back(failure)
                 raise failure from error
             except Exception as error:
@@ -381,7 +386,7 @@ class ForceNewCluster:
             if exposed:
                 self.host.warn(
                     "The quorum returned while this engine was restarting, so Swarm may have moved or dropped its tasks. "
-                    f"Check them with: docker service ps {' '.join(exposed)}"
+                    f"Check them with: {say.command('docker service ps {}', say.words(exposed))}"
                 )
         elif not self.params["keep_parked"]:
             outcome = Unpark(self.host, policy).run()
@@ -488,7 +493,7 @@ class ForceNewCluster:
             require_of_engine(self.state.path, self.engine.root_dir())
 
     def _shorten_log(self) -> None:
-        """Let the leader write a snapshot, which is what a manager that joins is sent in place of the log.
+        """Make the leader write a snapshot, which a joining manager receives instead of the log.
 
         The leader writes a snapshot once the log has grown by the snapshot interval, which it reads before applying an
         entry. So the entry that restores the interval triggers the snapshot. An error here does not fail the recovery.
@@ -505,12 +510,9 @@ class ForceNewCluster:
             )
         except SwarmError as error:
             self.host.warn(
-                say.text(
-                    "The raft log could not be shortened: {} A manager that joins now is sent 64 KB of it a second, and the "
-                    "swarm has no quorum until the first one has all of it. If docker info shows a snapshot interval of 1, run "
-                    "this again, which restores the original interval",
-                    error,
-                )
+                f"The raft log could not be shortened: {error} A manager that joins now is sent 64 KB of it a second, and the "
+                "swarm has no quorum until the first one has all of it. If docker info shows a snapshot interval of 1, run "
+                "this again, which restores the original interval"
             )
 
     def _roll_back(self, error: Exception) -> None:
@@ -526,9 +528,11 @@ class ForceNewCluster:
             # The dead man's switch stays armed: it tries the same once more when this process has ended.
             raise DaemonFailed(
                 f"roll back after a failed {self.what}",
-                say.text("{} The {} had failed because of: {}", second, self.what, error),
-                "The host now retries the rollback automatically, unless dead_man_timeout is 0. "
-                f"The old state is in {self.aside} unless it is in {self.state.path} again; stop the engine, rename it "
+                say.text("{} The {} had failed because of: {}", _text_of(second), self.what, _text_of(error)),
+                say.text(
+                    "The host now retries the rollback automatically, unless {} is 0. ", say.option("dead_man_timeout")
+                )
+                + f"The old state is in {self.aside} unless it is in {self.state.path} again; stop the engine, rename it "
                 "back and start the engine",
                 quarantine=str(self.aside),
             ) from error
@@ -539,5 +543,5 @@ class ForceNewCluster:
             self.host.warn(str(second))
         if isinstance(error, SwarmError):
             error.details["rolled_back"] = True
-            remedy = f"{error.remedy.rstrip('.')}. " if error.remedy else ""
-            error.remedy = f"{remedy}The change was rolled back, and the engine runs on the old state"
+            remedy = error.remedy.rstrip(".") + ". " if error.remedy else ""
+            error.remedy = remedy + "The change was rolled back, and the engine runs on the old state"

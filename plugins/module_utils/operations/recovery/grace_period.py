@@ -30,7 +30,7 @@ def is_needed(stored: StoredWorkloads, lost_nodes: t.Container[str]) -> bool:
 
 
 def entries(stored: StoredWorkloads) -> list[bytes]:
-    """The log entry that slows the heartbeat, unless it is slow already."""
+    """Return the log entry that slows the heartbeat, unless it is slow already."""
     return [_slowed(cluster) for cluster in stored.clusters.values() if _is_fast(cluster)]
 
 

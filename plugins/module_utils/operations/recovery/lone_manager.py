@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...address import host_of
 from ...engine.client import Engine
 from ...engine.model import Node, inventory_difference
@@ -33,7 +34,7 @@ Seen = t.TypeVar("Seen")
 
 
 def other_managers(facts: StateFacts) -> list[str]:
-    """The raft addresses of the other managers that a state directory lists."""
+    """Return the raft addresses of the other managers that a state directory lists."""
     return [address for node_id, address in facts.known_managers if node_id != facts.node_id]
 
 
@@ -47,8 +48,8 @@ def losses(before: RawInventory, now: RawInventory) -> tuple[list[str], dict[str
     for kind, change in difference.items():
         for found, text in (("missing", "are missing"), ("older", "are older than they were")):
             if change[found]:
-                names = ", ".join(str(entry.get("name") or entry.get("hostname")) for entry in change[found])
-                problems.append(f"{len(change[found])} {kind} {text}: {names}")
+                names = (entry.get("name") or say.node(str(entry.get("hostname"))) for entry in change[found])
+                problems.append(f"{len(change[found])} {kind} {text}: " + say.join(", ", names))
     return problems, difference
 
 
@@ -130,7 +131,7 @@ class LoneManager:
         self._poll("confirm that this manager is the leader", leads)
 
     def members(self, *, timeout: float) -> list[Node]:
-        """The managers of the swarm; empty if no leader appears within the timeout."""
+        """Return the managers of the swarm; empty if no leader appears within the timeout."""
         attempted = "check for an existing leader"
         try:
             return self._poll(attempted, lambda: managers_of(self.engine.nodes()), timeout=timeout)
@@ -161,7 +162,7 @@ class LoneManager:
             return self._compare(facts)
 
     def leads_alone(self, facts: StateFacts) -> bool:
-        """Whether it leads its swarm without being forced to, as the only manager of a swarm does.
+        """Whether the engine leads its swarm without a forced new cluster, as the only manager of a swarm does.
 
         Where it was autolocked, it has sealed its key again by then, and no engine can force a new cluster with a
         sealed key (docs/development/swarm_behaviour.md, Forced new cluster).
@@ -174,7 +175,7 @@ class LoneManager:
         if others:
             raise Refused(
                 "force a new cluster on this manager",
-                f"it has found a working quorum of its swarm, with {', '.join(others)}",
+                say.text("it has found a working quorum of its swarm, with {}", say.join(", ", others)),
                 "Leave that swarm alone, and rejoin the broken manager",
             )
         return bool(managers)
@@ -205,7 +206,7 @@ class LoneManager:
             self._follow_rotation(stored)
             problems.extend(self.key_problems())
         if problems:
-            raise EngineError("verify the recovered swarm", "; ".join(problems), "", difference=difference)
+            raise EngineError("verify the recovered swarm", say.join("; ", problems), "", difference=difference)
         return TakenOver(
             cluster_id=cluster.id,
             node_id=facts.node_id or "",
@@ -216,7 +217,7 @@ class LoneManager:
         )
 
     def _follow_rotation(self, stored: RaftContents) -> None:
-        """Expect the raft store's unlock key if the state is from the middle of a rotation.
+        """Switch to the raft store's unlock key if the state was copied during a rotation.
 
         The key file and the store then have different keys, and the engine encrypts the key file with the store's.
         """

@@ -34,7 +34,7 @@ class Obstacles:
             self.add(error)
 
     def error(self) -> SwarmError:
-        """The only error, or a combined error with the kind and details of the first."""
+        """Return the only error, or a combined error with the kind and details of the first."""
         first, *others = self._errors
         if not others:
             return first

@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ... import say
 from ...address import host_of
 from ...engine.survey import DECISIVE, Survey, survey
 from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unsettled
@@ -26,11 +27,11 @@ from ...state import kept_key, node_keys
 from ...state.facts import StateFacts, check_state, read_state
 from ...state.inventory import uncommitted_facts
 from ...wait import watch
-from ..hosts.fence import probe_all
+from ..hosts.fence import answers_of, probe_all
 from ..keys.own_keys import with_recovered_key
 from . import settings_file
 from .changed_settings import are_changed, put_back
-from .force_new_cluster import ForceNewCluster, require_fenced
+from .force_new_cluster import MOVE_ADDRESS, ForceNewCluster, require_fenced
 from .revocation import expelled_nodes, remove_expelled_nodes
 
 _ATTEMPTED = "recover the swarm on this manager"
@@ -49,12 +50,10 @@ def is_lost(found: Survey) -> bool:
         return found.state == "quorum_lost"
     error = t.cast(SwarmError, found.error)
     if found.state in ("pending", "unsettled"):
-        raise Unsettled(
-            _ATTEMPTED,
-            f"it is not certain that its quorum is lost, because the engine gave no decisive answer: {error.cause}",
-            "An election may be running. Run again, and increase settle_timeout if this persists",
-            state=found.state,
-        )
+        cause = "it is not certain that its quorum is lost, because the engine gave no decisive answer: " + error.cause
+        option = say.option("settle_timeout")
+        remedy = say.text("An election may be running. Run again, and increase {} if this persists", option)
+        raise Unsettled(_ATTEMPTED, cause, remedy, state=found.state)
     remedies = {
         "locked": "Unlock it first (swarm_unlock): only an unlocked manager knows whether there is a quorum",
         "daemon_down": "Start the engine first: only a running manager knows whether there is a quorum",
@@ -70,7 +69,7 @@ def require_own_state(facts: StateFacts, *, node_id: str) -> None:
         raise Refused(
             _ATTEMPTED,
             f"the state directory belongs to node {facts.node_id}, but the engine is node {node_id}",
-            "Set state_directory to this engine's state directory",
+            say.text("Set {} to this engine's state directory", say.option("state_directory")),
         )
 
 
@@ -94,7 +93,7 @@ def require_down(facts: StateFacts, peers: t.Sequence[Peer], *, down: t.Iterable
         raise Refused(
             _ATTEMPTED,
             "not every other manager is known to be down, and a running manager would be taken over and lose writes: "
-            + "; ".join(f"{node_id} at {peer.address}: {peer.detail}" for node_id, peer in missing),
+            + say.join("; ", (f"{node_id} at " + answers_of([peer]) for node_id, peer in missing)),
             "Stop docker.socket and docker.service there, or make sure that it is off or wiped, and name it in "
             "down_managers",
             managers=[node_id for node_id, dummy in missing],
@@ -137,7 +136,7 @@ class Recover(ForceNewCluster):
             facts,
             move=self.params.get("move_address") or False,
             attempted=_ATTEMPTED,
-            remedy="Set move_address to give the manager an address of this host, or give the host that address back",
+            remedy=MOVE_ADDRESS + ", or give the host that address back",
         )
         self.require_replaceable()
         self.state.require_room()

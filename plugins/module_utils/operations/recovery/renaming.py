@@ -26,7 +26,7 @@ class Renaming:
 
     @classmethod
     def of(cls, stored: StoredWorkloads, hostnames: t.Mapping[str, str]) -> Renaming:
-        """`hostnames` has the new names by node ID."""
+        """Plan the renaming. `hostnames` has the new names by node ID."""
         known = {key: name for key, name in hostnames.items() if key in stored.nodes}
         nodes = {key: edits.renamed_node(stored.nodes[key], name) for key, name in known.items()}
         successors = NodeMap(

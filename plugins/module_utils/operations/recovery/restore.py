@@ -12,6 +12,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...address import host_of
 from ...archive import verification
 from ...archive.opened import OpenedArchive, open_archive, require_own_member
@@ -30,7 +31,7 @@ from ...results.steps import steps_taken
 from ...state import facts as state_facts
 from ...state import node_keys, origin_record
 from ...state.relocation import raft_address
-from .force_new_cluster import ForceNewCluster, require_fenced
+from .force_new_cluster import MOVE_ADDRESS, ForceNewCluster, require_fenced
 from .lone_manager import other_managers
 from .obstacles import Obstacles
 from .revocation import Revocation
@@ -60,7 +61,7 @@ class InitialState:
 def host_obstacles(
     host: InitialState, *, cluster_id: str | None, engine_version: str, allowed: t.Mapping[str, bool]
 ) -> t.Iterator[Refused]:
-    """Why this host must not restore an archive with this cluster ID and engine version.
+    """Yield the reasons why this host must not restore an archive with this cluster ID and engine version.
 
     Where an option of the module allows it, the error names it.
     """
@@ -69,7 +70,11 @@ def host_obstacles(
         yield Refused(
             _ATTEMPTED,
             f"the archive belongs to swarm {cluster_id}, but this host has the state of another one, {host.cluster_id}",
-            "Use an archive of that swarm. To change the swarm of this host, set allow_other_cluster and set replace_state",
+            say.text(
+                "Use an archive of that swarm. To change the swarm of this host, {} and {}",
+                say.switch("allow_other_cluster"),
+                say.switch("replace_state"),
+            ),
             cluster_id=host.cluster_id,
             archived_cluster_id=cluster_id,
         )
@@ -77,11 +82,11 @@ def host_obstacles(
         yield Refused(
             _ATTEMPTED,
             f"the archive was made by engine {engine_version}, and this host has the older {host.engine_version}",
-            "Upgrade the engine of this host, or set allow_engine_downgrade",
+            say.text("Upgrade the engine of this host, or {}", say.switch("allow_engine_downgrade")),
         )
     if allowed["replace_state"] or (host.is_archived and state != "manager"):
         return
-    remedy = "Set replace_state to move that state aside"
+    remedy = say.text("{} to move that state aside", say.capitalized(say.switch("replace_state")))
     if state == "manager" and host.restored:
         cause = f"another run has restored this archive here at {host.restored}, and may still be working"
         remedy = "Wait until it has ended. To complete it, run the playbook restore again with the same options"
@@ -89,7 +94,7 @@ def host_obstacles(
     elif state not in ("inactive", "daemon_down"):
         cluster = f", cluster {host.found.local.cluster_id}" if host.found.local and host.found.local.cluster_id else ""
         cause = f"its engine is in a swarm already (state {state}{cluster})"
-        yield Refused(_ATTEMPTED, cause, f"{remedy}, or leave the swarm first", state=state)
+        yield Refused(_ATTEMPTED, cause, remedy + ", or leave the swarm first", state=state)
     elif host.has_state:
         engine = "is down" if state == "daemon_down" else "is in no swarm"
         yield Refused(
@@ -150,9 +155,8 @@ class Restore(ForceNewCluster):
                 raise obstacles.error() from None
         if opened and opened.reissued and params["reissue_certificate"] == "never":  # only the copy has the new one
             cause = f"its node certificate expired at {opened.reissued['expired']}"
-            obstacles.add(
-                BadArchive("restore the archive", cause, "Use a newer backup, or set reissue_certificate to auto")
-            )
+            remedy = say.text("Use a newer backup, or set {} to auto", say.option("reissue_certificate"))
+            obstacles.add(BadArchive("restore the archive", cause, remedy))
         self.facts = opened.facts if opened else state_facts.read_state(self.copy, with_raft=False)
         if not self.facts.cluster_id:
             raise obstacles.error()
@@ -220,7 +224,7 @@ class Restore(ForceNewCluster):
                 facts,
                 move=self.params.get("move_address") or False,
                 attempted=_ATTEMPTED,
-                remedy="Set move_address to give the manager an address of this host, or restore on a host with that address",
+                remedy=MOVE_ADDRESS + ", or restore on a host with that address",
             )
         self.plan_workloads(self.copy, facts, seconds_since(manifest.get("created") or ""))
         likeness = self._likeness()
@@ -238,13 +242,13 @@ class Restore(ForceNewCluster):
         )
 
     def _restored_at(self, manifest: t.Mapping[str, t.Any]) -> str:
-        """When this host's state was restored from the same archive and point in time; empty if it was not."""
+        """Return when this host's state was restored from the same archive and point in time; empty if it was not."""
         origin = origin_record.read(self.state.path, self.facts.node_id)
         is_same = origin and (origin.created, origin.at) == (manifest.get("created"), self.params["at"] or "")
         return origin.restored if origin and is_same else ""
 
     def _archived_swarm(self, manifest: t.Mapping[str, t.Any]) -> ArchivedSwarm:
-        """Name the archived managers, and probe the others."""
+        """List the managers of the archive, and probe all but the restored one."""
         facts = self.facts
         names = {node["id"]: node.get("hostname") or "" for node in manifest.get("inventory", {}).get("nodes", ())}
         names.update((node.id, node.name) for node in (facts.contents.of_kind("nodes") if facts.contents else ()))
@@ -262,7 +266,7 @@ class Restore(ForceNewCluster):
         )
 
     def _revoked_join_tokens(self, opened: OpenedArchive, found: Survey) -> list[str]:
-        """The roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
+        """Return the roles whose restored token was replaced later in the archive's log, or in the swarm that still runs here."""
         restored = opened.contents.cluster.join_tokens
         newer = list(opened.newest_join_tokens.items())
         if found.state == "manager" and found.local and found.local.cluster_id == opened.facts.cluster_id:

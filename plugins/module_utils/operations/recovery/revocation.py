@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep an older state of a swarm from admitting what may have been revoked since: join tokens, and certificates of nodes.
+"""Revoke join tokens and node certificates in an older state of a swarm, which would otherwise accept them again.
 
 Both are written into the raft log before an engine leads with it, so they hold from the first request on. The engine
 then removes the nodes, because only that also releases their tasks. A label marks them, for a run after a power failure.
@@ -65,7 +65,7 @@ class Revocation:
 
 
 def expelled_nodes(engine: Engine) -> list[str]:
-    """The IDs of the nodes that a revocation has marked, and that the swarm still lists."""
+    """Return the IDs of the nodes that a revocation has marked, and that the swarm still lists."""
     return [node.id for node in engine.nodes() if EXPELLED in node.labels]
 
 

@@ -13,6 +13,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...engine.client import Engine
 from ...errors import SwarmError
 from ...parsing.json_documents import read_json
@@ -49,7 +50,7 @@ def discard(state_directory: Path) -> None:
     try:
         path.unlink(missing_ok=True)
     except OSError as error:
-        raise SwarmError(f"remove {path}", error.strerror or str(error), "Remove it by hand") from error
+        raise SwarmError(f"remove {path}", say.quoted(error.strerror or error), "Remove it by hand") from error
 
 
 def _path(state_directory: Path) -> Path:
@@ -67,7 +68,7 @@ def _read(path: Path) -> _SavedSettings | None:
     except FileNotFoundError:
         return None
     except OSError as error:
-        raise SwarmError(attempted, error.strerror or str(error), remedy) from error
+        raise SwarmError(attempted, say.quoted(error.strerror or error), remedy) from error
     except (ValueError, TypeError) as error:
         raise SwarmError(attempted, "the file is damaged", remedy) from error
     if note.section not in ("Raft", "Dispatcher"):

@@ -13,6 +13,7 @@ import functools
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Node
 from ...engine.services.host_storage import HostStorage
@@ -189,7 +190,7 @@ class Unpark:
 
     def _note_empty(self, service: ParkedService, verdict: SlotStatus) -> None:
         verb = "will be" if self._host.check else "was"
-        message = f"{service.name}.{verdict.slot.number} {verb} released WITHOUT its data ({_where(service, verdict)})"
+        message = f"{service.name}.{verdict.slot.number} {verb} released WITHOUT its data " + _where(service, verdict)
         self._empty[service.name, verdict.slot.number] = _replica(service, verdict, message)
 
     def _open_gates(self, parked: t.Sequence[ParkedService]) -> None:
@@ -231,14 +232,16 @@ def _replica(service: ParkedService, verdict: SlotStatus, message: str) -> Parke
 
 
 def _where(service: ParkedService, verdict: SlotStatus) -> str:
-    return f"{', '.join(map(str, service.data(verdict.slot))) or 'last'} on {verdict.slot.hostname}"
+    data = ", ".join(map(str, service.data(verdict.slot)))
+    return say.text("({} on {})", data or "last", say.node(verdict.slot.hostname))
 
 
 def _waiting(service: ParkedService, verdict: SlotStatus) -> ParkedReplica:
     slot = verdict.slot
-    message = f"{service.name}.{slot.number} ({_where(service, verdict)}) stays parked: {verdict.reason}."
+    where = _where(service, verdict)
+    message = say.text("{}.{} {} stays parked: {}.", service.name, slot.number, where, verdict.reason)
     has_survived = any(service.workloads.nodes[key].state == "ready" for key in verdict.nodes)
     if service.data(slot) and verdict.state is SlotState.WAITING and not slot.outdated and not has_survived:
-        command = f"docker node update --label-add {slot.gate(service.service)}={slot.standby} NODE"
-        message += f" To start it on a node to which you have restored the data: {command}"
+        command = say.command("docker node update --label-add {}={} NODE", slot.gate(service.service), slot.standby)
+        message += say.text(" To start it on a node to which you have restored the data: {}", command)
     return _replica(service, verdict, message)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ... import say
 from ...address import host_of
 from ...errors import Refused
 from ...module import Host
@@ -72,8 +73,8 @@ class RepairAlone(ForceNewCluster):
 
     def _require_consent(self, loss: Loss | None) -> None:
         if loss is not None and loss.drops_committed and not self.params["allow_dropping_committed"]:
-            cause = f"the damage is in the middle of its raft log. {'. '.join(loss.summary)}"
-            remedy = "Set allow_dropping_committed to accept this loss"
+            cause = say.text("the damage is in the middle of its raft log. {}", say.join(". ", loss.summary))
+            remedy = say.text("{} to accept this loss", say.capitalized(say.switch("allow_dropping_committed")))
             raise Refused(ATTEMPTED, cause, remedy, loss=dataclasses.asdict(loss))
 
     def complete(self) -> StateFacts:

@@ -24,7 +24,7 @@ class Rollback:
 
 
 def logged_rollback(host: Host, last_index: int) -> Rollback | None:
-    """The rollback that an engine has found in the log that is still on this disk, which ends at `last_index`.
+    """Return the rollback that an engine has found in the log that is still on this disk, which ends at `last_index`.
 
     It need not be in the last run: systemd starts the engine again, and with autolock that one waits for its key.
     """
@@ -38,7 +38,7 @@ def logged_rollback(host: Host, last_index: int) -> Rollback | None:
 
 
 def last_crash(host: Host) -> str:
-    """The message with which the engine has ended; empty if it logged none."""
+    """Return the message with which the engine has ended; empty if it logged none."""
     return journal.last_failure(host.run, _unit(host))
 
 

@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import shlex
+import functools
 import time
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...address import host_of
 from ...engine.client import PATIENT
 from ...errors import BadArchive, MissingLibrary, Refused, SwarmError, Unreachable, Unsettled, WrongKey
@@ -55,7 +56,7 @@ def read_stored_state(host: Host, *, is_manager: bool) -> StoredState:
 
 
 def engine_state(host: Host) -> tuple[str, str]:
-    """The state of the engine, and its own error message. The socket of one that keeps crashing may hang."""
+    """Return the state of the engine, and its own error message. The socket of one that keeps crashing may hang."""
     try:
         local = host.engine.local_state(timeout=PATIENT)
     except Unreachable:
@@ -186,7 +187,7 @@ class Diagnosis:
             self.deletes_tasks = True
             yield Damage("task_database", f"{path} has grown to {size} MiB", repair)
         elif cause := task_database_damage(path):
-            yield Damage("task_database", f"{path} is corrupt: {cause}", repair)
+            yield Damage("task_database", say.text("{} is corrupt: {}", path, cause), repair)
 
     def _network_database_damage(self) -> t.Iterator[Damage]:
         """Check the network database. It has the format of the task database, and causes the same panic message."""
@@ -195,7 +196,7 @@ class Diagnosis:
             repair = (
                 "set the network database aside; local networks that you created on this host must be created again"
             )
-            yield Damage("network_database", f"{path} is corrupt: {cause}", repair)
+            yield Damage("network_database", say.text("{} is corrupt: {}", path, cause), repair)
 
     def _engine_database_damage(self) -> t.Iterator[tuple[Path, Damage]]:
         """Check the other databases of that format, unless the engine has started with them."""
@@ -204,13 +205,13 @@ class Diagnosis:
         for pattern in ENGINE_DATABASES:
             for path in sorted(self._host.state.path.parent.glob(pattern)):
                 if cause := task_database_damage(path):
-                    yield path, Damage("engine_database", f"{path} is corrupt: {cause}", "")
+                    yield path, Damage("engine_database", say.text("{} is corrupt: {}", path, cause), "")
 
     def _key_damage(self) -> t.Iterator[Damage]:
         key = self.stored.key
         with contextlib.suppress(SwarmError):  # without its unlock key, a sealed key cannot be judged
             if self.stored.public_key is None:
-                yield Damage("key", f"{key.path} {key.problem or 'is damaged'}", "")
+                yield Damage("key", say.text("{} {}", key.path, key.problem or "is damaged"), "")
 
     def _store_damage(self) -> list[Damage]:
         found = self._checksum_damage()
@@ -224,7 +225,7 @@ class Diagnosis:
         return damage or found
 
     def _checksum_damage(self) -> list[Damage]:
-        """The damage in the raft store that checksums reveal without a key."""
+        """Return the damage in the raft store that checksums reveal without a key."""
         seen: list[t.Mapping[str, t.Any]] = []
         while True:
             try:
@@ -234,7 +235,7 @@ class Diagnosis:
                 if not self.is_loaded or error.details in seen:
                     path = error.details["path"]
                     offset = error.details["offset"]
-                    message = f"{path}{'' if offset is None else f' at offset {offset}'}: {error.cause}"
+                    message = f"{path}{'' if offset is None else f' at offset {offset}'}: " + error.cause
                     return [Damage("snapshot" if path.endswith(".snap") else "raft_log", message, _REBUILD)]
                 seen.append(error.details)
             if len(seen) > _LISTED:
@@ -248,21 +249,20 @@ class Diagnosis:
             return []
         message = (
             "its raft log lacks entries that it has acknowledged, as after a rollback to a snapshot of the machine "
-            f'(the engine panics with "{self._rollback.message}")'
-        )
+        ) + say.text('(the engine panics with "{}")', say.quoted(self._rollback.message))
         return [Damage("rolled_back", message, _REBUILD)]
 
     def _add_engine_damage(self) -> None:
         """Record a swarm that does not start although its files are intact, as after a full disk."""
         if self.state == "error":
-            message = f"the swarm did not start: {self._engine_error}"
+            message = say.text("the swarm did not start: {}", say.quoted(self._engine_error))
             self.discards_tasks = True
         elif self.state == "inactive":
             message = "the engine has not loaded its swarm state"
             self.discards_tasks = True
         elif self.state == "daemon_down" and self._host.daemon.has_failed():
             crash = crashes.last_crash(self._host)
-            message = f'the engine has crashed with "{crash}"' if crash else "the engine has crashed"
+            message = "the engine has crashed" + (say.text(' with "{}"', say.quoted(crash)) if crash else "")
             self.discards_tasks = not crash or may_be_caused_by_swarm_state(crash)
         else:
             return
@@ -312,10 +312,11 @@ class Diagnosis:
     def _require_engine_databases(self) -> None:
         if not self._engine_databases:
             return
-        moves = " && ".join(shlex.join(["mv", str(path), f"{path}.corrupt"]) for path in self._engine_databases)
-        remedy = f"Move it away on that host, which loses only the volumes' metadata or the build cache: {moves}"
+        moves = (say.command("mv {} {}", path, f"{path}.corrupt") for path in self._engine_databases)
+        command = functools.reduce(lambda first, then: say.command("{} && {}", first, then), moves)
+        remedy = "Move it away on that host, which loses only the volumes' metadata or the build cache: " + command
         if self.start_hazard:
-            remedy = f"First stop docker.socket and docker.service, because {self.start_hazard}. {remedy}"
+            remedy = f"First stop docker.socket and docker.service, because {self.start_hazard}. " + remedy
         raise Refused(ATTEMPTED, "a database outside the swarm state is corrupt", remedy, of_host=True)
 
     def _require_startable(self) -> None:
@@ -324,10 +325,11 @@ class Diagnosis:
             remedy = problem.remedy
             if problem.kind == ADDRESS and any(damage.kind != "engine" for damage in self.damage):
                 address = host_of(str((self.stored.docker_state.value or {}).get("ListenAddr")))
-                remedy = (
-                    f"A move needs an intact state, so run 'ip address add {address} dev lo' there for the time of the "
-                    "repair. Afterwards remove that address, and run quorate.swarm.move_manager"
+                command = say.command("ip address add {} dev lo", address)
+                remedy = say.text(
+                    "A move needs an intact state, so run '{}' there for the time of the repair. ", command
                 )
+                remedy += "Afterwards remove that address, and run quorate.swarm.move_manager"
             raise Refused(ATTEMPTED, problem.message, remedy, of_host=True)
 
     def _own_source(self) -> files.RepairSource:
@@ -342,7 +344,7 @@ class Diagnosis:
         return files.RepairSource.of_store(self.stored)
 
     def result(self) -> RepairResult:
-        """The findings, as swarm_repair returns them."""
+        """Return the findings, as swarm_repair returns them."""
         stored = self.stored
         certificate = self.stored.certificate.value
         cluster_id, node_id = (certificate.cluster_id, certificate.node_id) if certificate else ("", "")

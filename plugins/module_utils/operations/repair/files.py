@@ -11,6 +11,7 @@ import json
 import time
 import typing as t
 
+from ... import say
 from ...address import host_of, split_address
 from ...errors import BadArchive, Refused
 from ...file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, ROOT_CA
@@ -104,14 +105,14 @@ def require_clock(stored: StoredState) -> None:
 
 
 def file_damage(stored: StoredState) -> t.Iterator[Damage]:
-    """The damage in the certificates and the two JSON files."""
+    """Yield the damage in the certificates and the two JSON files."""
     if stored.root_ca.problem:
         yield Damage("certificate", str(stored.root_ca), _WRITE_ROOT)
     elif trusts_expired_root(stored):
         yield Damage("certificate", f"{stored.root_ca.path} expired at {stored.root_ca.value}", _WRITE_ROOT)
     problem = _certificate_problem(stored, stored.root_ca.content if stored.root_ca.value else b"")
     if problem:
-        yield Damage("certificate", f"{stored.certificate.path} {problem}", _REISSUE)
+        yield Damage("certificate", say.text("{} {}", stored.certificate.path, problem), _REISSUE)
     if stored.known_managers.problem and stored.known_managers.exists:  # an engine does without the file
         yield Damage("state_file", str(stored.known_managers), "write state.json from the list of managers")
     if stored.docker_state.problem:
@@ -170,10 +171,10 @@ def replacements(
 
 
 def docker_state(source: RepairSource, given: NetworkSettings, addresses: t.Sequence[HostAddress]) -> dict[str, str]:
-    """A new docker-state.json. It always has `LocalAddr`, because the engine would otherwise need a default route."""
+    """Return a new docker-state.json. It always has `LocalAddr`, because the engine would otherwise need a default route."""
 
     def resolved(setting: str, port: int) -> str:
-        """The engine stores IP:port, where the inventory may name an interface or omit the port."""
+        """Return the engine stores IP:port, where the inventory may name an interface or omit the port."""
         name, given_port = split_address(setting)
         ip = next((known.address for known in addresses if known.interface == name), name)
         return f"{f'[{ip}]' if ':' in ip else ip}:{given_port if setting.endswith(f':{given_port}') else port}"

@@ -13,6 +13,7 @@ import contextlib
 import shutil
 from pathlib import Path
 
+from ... import say
 from ...errors import EngineError
 from ...file_names import DOCKER_STATE, TASK_DATABASE
 from ...host.disk import replace_file, sync_directory, sync_tree
@@ -29,7 +30,7 @@ from .trial import boot, create_trial_copy
 
 
 def repair_in_place(host: Host, diagnosis: Diagnosis) -> Path | None:
-    """Repair the node, and restart its engine unless that works. Returns where the replaced files are kept."""
+    """Repair the node, and restart its engine if the diagnosis requires that. Returns where the replaced files are kept."""
     restarts = diagnosis.method == "restart"
     with protect_state(host, diagnosis) if restarts else contextlib.nullcontext():
         if diagnosis.needs_trial:
@@ -80,8 +81,8 @@ def _restart(host: Host, diagnosis: Diagnosis) -> None:
     if state == "daemon_down":
         message = last_crash(host)
     if state in ("error", "inactive", "daemon_down"):
-        cause = f"its files are repaired, but its state is {state}{f': {message}' if message else ''}"
-        remedy = f"{host.daemon.see_journal}, and run quorate.swarm.health for the remaining options"
+        cause = f"its files are repaired, but its state is {state}" + (": " + say.quoted(message) if message else "")
+        remedy = say.text("{}, and run quorate.swarm.health for the remaining options", host.daemon.see_journal)
         raise EngineError("start the swarm on this node", cause, remedy)
     if state == "manager" and host.params["hold_tasks"]:
         try_to_hold(host)

@@ -47,7 +47,7 @@ def _extent(stored: StoredState, entries: int) -> str:
 
 
 def _readable_lines(stored: StoredState, readable: t.Sequence[LostChange]) -> t.Iterator[str]:
-    """One line for each object and action. Updates of nodes come last, because most only record a status."""
+    """Yield a line for each lost object and action. Updates of nodes come last, because most only record a status."""
     first = {(change.action, change.kind, change.name): change for change in reversed(readable)}
     changes = sorted(
         first.values(), key=lambda change: ((change.action, change.kind) == ("update", "node"), change.index)
@@ -65,10 +65,9 @@ def _credential_lines(stored: StoredState) -> t.Iterator[str]:
     cluster = stored.cluster
     key = stored.unlock_key
     if cluster.autolock and not (key and cluster.is_unlocked_by(key)):
-        earlier = node_keys.fingerprint(cluster.unlock_keys[0])
-        yield say.warning(
-            f"the earlier unlock key {earlier} will be valid again. Read it with: docker swarm unlock-key"
-        )
+        earlier = say.key(node_keys.fingerprint(cluster.unlock_keys[0]))
+        read = say.command("docker swarm unlock-key")
+        yield say.warning(say.text("the earlier unlock key {} will be valid again. Read it with: {}", earlier, read))
     elif key and not cluster.autolock:
         yield say.warning("autolock will be off again")
     certificate = stored.certificate

@@ -17,7 +17,7 @@ from .diagnosis import Diagnosis
 
 
 def settle_interrupted_swap(host: Host) -> None:
-    """Put back an original that a power cut has left in its quarantine, or complete the quarantine of a replaced one."""
+    """Clean up after an interrupted swap of state directories: put the original back, or complete its quarantine."""
     path = host.state.path
     original = suspension.current_state(path)
     if original != path:
@@ -31,7 +31,7 @@ def settle_interrupted_swap(host: Host) -> None:
 
 @contextlib.contextmanager
 def protect_state(host: Host, diagnosis: Diagnosis) -> t.Iterator[None]:
-    """Suspend the state before its trial. If the trial fails, the state is as it was; otherwise it stays suspended."""
+    """Hide the state from the engine while a repaired copy is tested. If the trial fails, the state is as it was; otherwise it stays suspended."""
     is_needed = not diagnosis.is_loaded or bool(diagnosis.start_hazard)
     with host.steps.step("protect the original"):
         is_new = is_needed and suspension.suspend(host.state.path)

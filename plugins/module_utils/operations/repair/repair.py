@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ... import say
 from ...errors import Refused
 from ...module import Host
 from ...results.repair import RepairResult
@@ -69,9 +70,8 @@ def _check_room(host: Host, diagnosis: Diagnosis) -> None:
         try:
             require_room_for_copy(host, diagnosis)
         except Refused as error:
-            diagnosis.refusal = Refused(
-                ATTEMPTED, f"there is no room for a copy: {error.cause}", error.remedy, of_host=True
-            )
+            cause = say.text("there is no room for a copy: {}", error.cause)
+            diagnosis.refusal = Refused(ATTEMPTED, cause, error.remedy, of_host=True)
 
 
 def _require_repairable(host: Host, diagnosis: Diagnosis) -> None:

@@ -33,7 +33,7 @@ def expiry_damage(stored: StoredState) -> list[Damage]:
 
 
 def valid_certificate(stored: StoredState) -> bytes:
-    """The root CA certificate of a store, extended if it has expired. Raises Refused if the store lacks the key."""
+    """Return the root CA certificate of a store, extended if it has expired. Raises Refused if the store lacks the key."""
     cluster = stored.cluster
     if not expiry_damage(stored):
         return cluster.root_ca_certificate

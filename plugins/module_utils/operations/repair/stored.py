@@ -10,6 +10,7 @@ import functools
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...errors import BadArchive, MissingLibrary, SwarmError
 from ...file_names import DOCKER_STATE, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY, ROOT_CA, SNAPSHOTS, WAL
 from ...raft import wal
@@ -37,7 +38,7 @@ class File(t.Generic[T]):
     exists: bool = True
 
     def __str__(self) -> str:
-        return f"{self.path} {self.problem}"
+        return say.text("{} {}", self.path, self.problem)
 
 
 def read_file(path: Path, parse: t.Callable[[bytes], T]) -> File[T]:
@@ -49,11 +50,11 @@ def read_file(path: Path, parse: t.Callable[[bytes], T]) -> File[T]:
     except PermissionError:
         raise
     except OSError as error:
-        return File(path, problem=f"cannot be read ({error.strerror})")
+        return File(path, problem=say.text("cannot be read ({})", say.quoted(error.strerror)))
     try:
         return File(path, content, parse(content))
     except BadArchive as error:
-        cause = error.cause.partition(":")[0]
+        cause = error.details.get("flaw", error.cause)
         return File(path, content, problem=f"is damaged ({cause})" if content.strip(b"\0\n") else "is empty")
 
 

@@ -10,6 +10,7 @@ import socket
 import typing as t
 from pathlib import Path
 
+from ... import say
 from ...engine.private import require_programs
 from ...errors import SwarmError
 from ...file_names import NODE_KEY, RAFT, ROOT_CA
@@ -57,7 +58,7 @@ def write_copy(diagnosis: Diagnosis, target: Path) -> StateFacts:
 
 @contextlib.contextmanager
 def create_trial_copy(host: Host, diagnosis: Diagnosis) -> t.Iterator[tuple[Path, StateFacts]]:
-    """A repaired copy that is removed when the block ends."""
+    """Create a repaired copy, which is removed when the block ends."""
     with create_drill_folder(host.state) as folder:
         with host.steps.step("make a trial copy"):
             facts = write_copy(diagnosis, folder / "copy")
@@ -79,7 +80,7 @@ def boot(host: Host, copy: Path, facts: StateFacts) -> None:
         with host.steps.step("boot the trial copy"):
             drill.run()
     except SwarmError as error:
-        error.cause = f"{error.attempted}: {error.cause}"
+        error.cause = say.text("{}: {}", error.attempted, error.cause)
         error.attempted = "boot the repaired state in a private engine"
         error.remedy = "The state is unchanged. Restore a backup with quorate.swarm.restore"
         raise

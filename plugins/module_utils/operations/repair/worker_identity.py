@@ -26,7 +26,7 @@ _ATTEMPTED = "identify the worker"
 
 
 def identity_of(stored: StoredState, request: IdentityRequest, *, check: bool) -> WorkerIdentity:
-    """Answer one request. Raises Refused if the swarm does not know the key as that of a worker."""
+    """Issue a new certificate for the worker that made a request. Raises Refused if the swarm does not know the key as that of a worker."""
     try:
         public_key, presented = (base64.b64decode(part) for part in (request.public_key, request.certificate))
     except binascii.Error:

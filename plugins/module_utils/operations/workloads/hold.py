@@ -15,6 +15,7 @@ import functools
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
@@ -23,6 +24,7 @@ from ...engine.services.placement import REPLACED, is_active
 from ...engine.services.previous_spec import forget_previous_spec
 from ...engine.services.purpose import Purpose, is_scheduled, purpose_of
 from ...engine.services.storage import Policy, local_data
+from ...engine.services.task_errors import show_tasks
 from ...errors import ELECTION_ERRORS, Refused, TimedOut
 from ...moment import moment, moment_text
 from ...wait import watch
@@ -84,7 +86,7 @@ def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
 
 
 def _renewed(engine: Engine, service_id: str, wanted: Hold, since: str) -> Hold:
-    """The hold to write. If it replaces a move's hold on the same node, the move remains its owner."""
+    """Return the hold to write. If it replaces a move's hold on the same node, the move remains its owner."""
     earlier = Hold.of(engine.service(service_id)["Spec"].get("Labels"))
     owner = earlier.move if earlier and earlier.node == wanted.node else ""
     return dataclasses.replace(wanted, since=since, move=wanted.move or owner)
@@ -99,8 +101,9 @@ def _require_readable_labels(engine: Engine, fragile: t.Collection[Effect]) -> N
             without_hold(service["Spec"])
     for node in engine.nodes():
         if node.id in node_ids and HOLD in node.labels and Hold.of(node.labels) is None:
-            remedy = f"Use the release that wrote it, or run: docker node update --label-rm {HOLD} {node.id}"
-            raise Refused(f"read the label {HOLD} of node {node.name}", UNREADABLE, remedy, label=HOLD)
+            command = say.command("docker node update --label-rm {} {}", HOLD, node.id)
+            remedy = say.text("Use the release that wrote it, or run: {}", command)
+            raise Refused(say.text("read the label {} of node {}", HOLD, node.name), UNREADABLE, remedy, label=HOLD)
 
 
 def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout: float) -> set[str]:
@@ -125,9 +128,9 @@ def _wait_for_updates(engine: Engine, service_ids: t.Collection[str], *, timeout
         tolerate=ELECTION_ERRORS,
     )
     if late:
-        names = " ".join(sorted(late.values()))
-        cause = f"Swarm began to replace the tasks of {names}, and has not finished after {timeout:g} s. They stay held"
-        raise TimedOut("hold tasks on their node", cause, f"See docker service ps --no-trunc {names}, then run again")
+        names = sorted(late.values())
+        cause = f"Swarm began to replace the tasks of {' '.join(names)}, and has not finished after {timeout:g} s. They stay held"
+        raise TimedOut("hold tasks on their node", cause, say.text("See {}, then run again", show_tasks(*names)))
     return {
         service["ID"] for service in engine.services() if service["ID"] in service_ids and service.get("UpdateStatus")
     }
@@ -198,7 +201,7 @@ class NodeHolds:
         return dead
 
     def starting(self, service_id: str) -> list[Task]:
-        """The held tasks of a service that do not run yet."""
+        """Return the held tasks of a service that do not run yet."""
         slots = self.holds[service_id].slots
         own = [task for task in self.tasks if task.service_id == service_id and task.slot in slots]
         unawaited = own if self.holds[service_id].unawaited else resting_tasks(self.services[service_id], own)
@@ -218,7 +221,7 @@ class NodeHolds:
         return bool(wanted)
 
     def _revive_slots(self, service_id: str, spec: Json) -> None:
-        """Exclude the node for a moment: Swarm then replaces the tasks there, dead ones included, and no others."""
+        """Restart a service's dead tasks by excluding the node for a moment: Swarm then replaces the tasks there, dead ones included, and no others."""
         before = Hold.of(spec.get("Labels"))
         during = dataclasses.replace(before or Hold(self.node_id, moment_text()), node=self.node_id, reviving=True)
         write_hold(self.engine, service_id, spec["Name"], during)
@@ -258,13 +261,13 @@ def _replaces(other: Task, task: Task) -> bool:
 
 
 def force_updated(spec: Json) -> dict[str, t.Any]:
-    """The spec of a service that restarts its tasks, as its update_config says (docs/development/swarm_behaviour.md, Tasks)."""
+    """Return the spec of a service that restarts its tasks, as its update_config says (docs/development/swarm_behaviour.md, Tasks)."""
     template = spec["TaskTemplate"]
     return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
 
 
 def replace_overlooked(engine: Engine, node_id: str, own: t.Iterable[Task]) -> None:
-    """Let Swarm replace the tasks that wait in the slots of `own`, which belong on a node that has room for them.
+    """Make Swarm replace the pending tasks in the slots of `own`, which the scheduler has not placed although their node has room.
 
     That replaces every waiting task of the service. So with local data, all must belong there, and fit nowhere else.
     """
@@ -288,7 +291,7 @@ def replace_overlooked(engine: Engine, node_id: str, own: t.Iterable[Task]) -> N
 
 
 def _replace_waiting(engine: Engine, service: Json, task_ids: t.AbstractSet[str], node_id: str) -> None:
-    """Add a constraint for a moment. It is a hold, so that the next run undoes it if this one is killed."""
+    """Replace pending tasks by adding a constraint for a moment. It is a hold, so that the next run undoes it if this one is killed."""
 
     def still_wait() -> bool:
         own = filter(is_active, engine.tasks(service_id=service["ID"]))
@@ -304,7 +307,7 @@ def _replace_waiting(engine: Engine, service: Json, task_ids: t.AbstractSet[str]
 
 
 def rewrite_held(engine: Engine, names: t.Mapping[str, str], *, timeout: float) -> None:
-    """Prepare these services, by ID, for their release. This engine may have another version than the one that held them."""
+    """Write these held services again unchanged, because the first write through another engine version may replace every task."""
     for service_id, name in names.items():
         engine.update_service(service_id, dict, attempted=f"rewrite service {name}")
     _wait_for_updates(engine, names, timeout=timeout)
@@ -342,16 +345,20 @@ def release(engine: Engine, node_id: str, *, timeout: float, grace: float = REPO
     if any(not task.node_id for task in late(held)):
         replace_overlooked(engine, node_id, late(held))
     held = wait(lambda seen: not late(seen), timeout - patience)
-    failing = {task.service_id: task.error or task.state for task in late(held)}
+    failing = {task.service_id: say.quoted(task.error or task.state) for task in late(held)}
     running = sorted(held.holds.keys() - failing.keys())
     rewrite_held(engine, {key: held.services[key]["Name"] for key in running}, timeout=timeout)
     held.lift(excluded=failing)
     if failing:
-        causes = sorted(f"{held.services[service_id]['Name']} ({error})" for service_id, error in failing.items())
+        causes = sorted(say.text("{} ({})", held.services[key]["Name"], error) for key, error in failing.items())
         raise TimedOut(
-            f"start the tasks of {held.node.name if held.node else node_id} again",
-            f"not running after {timeout:g} s: {', '.join(causes)}. Services with local data stay held on that node",
-            "See docker service ps --no-trunc SERVICE. Once the tasks run, the next backup releases the hold",
+            say.text("start the tasks of {} again", held.node.name if held.node else node_id),
+            say.text(
+                "not running after {:g} s: {}. Services with local data stay held on that node",
+                timeout,
+                say.join(", ", causes),
+            ),
+            say.text("See {}. Once the tasks run, the next backup releases the hold", show_tasks("SERVICE")),
         )
     return first.names
 
@@ -380,7 +387,9 @@ def release_leftovers(engine: Engine, *, timeout: float, here: str = "") -> list
             continue
         try:
             names = release(engine, node_id, timeout=timeout, grace=REPORTED if is_recent else 0)
-            messages.append(f"Released the hold that an interrupted run left on {', '.join([node.name, *names])}.")
+            messages.append(
+                say.text("Released the hold that an interrupted run left on {}.", say.join(", ", [node.name, *names]))
+            )
         except (Refused, TimedOut) as error:
             messages.append(str(error))
     return messages

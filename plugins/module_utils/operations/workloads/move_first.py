@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
@@ -61,12 +62,11 @@ def move_first(engine: Engine, leaving: t.Collection[str], service_ids: t.Collec
         forget_previous_spec(engine, service_id, attempted=f"move tasks of service {names[service_id]}")
     if late:
         errors = sorted({task.error for task in engine.tasks() if task.service_id in late and task.error})
-        words = f" ({'; '.join(errors)})" if errors else ""
-        raise TimedOut(
-            "move tasks to other nodes before they stop",
-            f"the replacements of {', '.join(sorted(names[service_id] for service_id in late))} do not run after {timeout:g} s{words}",
-            "See docker service ps for these services, or increase wait_timeout",
-        )
+        words = say.text(" ({})", say.join("; ", map(say.quoted, errors))) if errors else ""
+        services = ", ".join(sorted(names[service_id] for service_id in late))
+        cause = say.text("the replacements of {} do not run after {:g} s{}", services, timeout, words)
+        remedy = say.text("See docker service ps for these services, or increase {}", say.option("wait_timeout"))
+        raise TimedOut("move tasks to other nodes before they stop", cause, remedy)
 
 
 def _undo_other_drains(engine: Engine, leaving: t.Collection[str]) -> None:
@@ -80,7 +80,7 @@ def _undo_other_drains(engine: Engine, leaving: t.Collection[str]) -> None:
 
 
 def _on_nodes(tasks: t.Iterable[Task], service_ids: t.Container[str], nodes: t.Container[str]) -> list[Task]:
-    """The tasks of these services that run on these nodes, and are not being shut down."""
+    """Return the tasks of these services that run on these nodes, and are not being shut down."""
     return [task for task in tasks if task.service_id in service_ids and task.node_id in nodes and is_active(task)]
 
 

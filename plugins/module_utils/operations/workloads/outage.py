@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.services.activity import resting_tasks
 from ...engine.services.purpose import is_labelled_one_shot
 from ...engine.services.running_tasks import by_service
+from ...engine.services.task_errors import show_tasks
 from ...errors import ELECTION_ERRORS, TimedOut
 from ...moment import moment, seconds_of
 from ...results.interruption import Interruption
@@ -24,7 +26,7 @@ _RECENT_CRASH = 600
 
 
 def drained_from(tasks: t.Sequence[Task], node_id: str, since: str) -> list[Task]:
-    """The tasks that Swarm has shut down on a node since a time.
+    """Return the tasks that Swarm has shut down on a node since a time.
 
     A task that had just replaced a crashed one may never have worked, and is left to the application check.
     """
@@ -45,7 +47,7 @@ def _successors(stopped: Task, tasks: t.Iterable[Task]) -> list[Task]:
 
 
 def missing(stopped: t.Iterable[Task], tasks: t.Sequence[Task]) -> list[Task]:
-    """The stopped tasks that have no running successor. A finished job or a slot that was scaled away needs none."""
+    """Return the stopped tasks that have no running successor. A finished job or a slot that was scaled away needs none."""
     wanted = {task.position for task in tasks if task.desired != "remove"}
     finished = {task.id for task in tasks if task.state == task.desired == "complete"}
     unreplaced = []
@@ -57,7 +59,7 @@ def missing(stopped: t.Iterable[Task], tasks: t.Sequence[Task]) -> list[Task]:
 
 
 def outages(stopped: t.Sequence[Task], tasks: t.Sequence[Task], *, began: float | None = None) -> dict[str, float]:
-    """Seconds from the request to stop a service's last task until one ran again, by service ID.
+    """Measure the seconds from the request to stop a service's last task until one ran again, by service ID.
 
     Args:
         stopped: The tasks that were stopped.
@@ -121,6 +123,6 @@ def wait_until_running(
     late = sorted({names[task.service_id] for task in awaited(tasks) if task.service_id in names})
     if late:
         cause = f"{', '.join(late)} did not run again within {timeout:g} s"
-        raise TimedOut("restart the stopped tasks", cause, f"Run: docker service ps --no-trunc {' '.join(late)}")
+        raise TimedOut("restart the stopped tasks", cause, say.text("Run: {}", show_tasks(*late)))
     seconds = {names.get(service, service): gap for service, gap in outages(stopped, tasks, began=began).items()}
     return [Interruption(name, round(gap, 1)) for name, gap in sorted(seconds.items())]

@@ -14,6 +14,7 @@ import functools
 import time
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
@@ -45,7 +46,7 @@ class _AlreadyHeld(Exception):
 
 
 def endangered(workloads: Workloads) -> list[Effect]:
-    """The tasks that Swarm may now start without their data. Each has a hold, or the obstacle to one. Pure."""
+    """Return the tasks that Swarm may now start without their data. Each has a hold, or the obstacle to one. Pure."""
     history = by_service(workloads.tasks)
     effects: list[Effect] = []
     for service in workloads.services:
@@ -77,7 +78,7 @@ def _effects_on(workloads: Workloads, service: Json, history: t.Sequence[Task]) 
 
 
 def _last_started(history: t.Iterable[Task]) -> list[Task]:
-    """For each slot that should run, the newest task that has been started."""
+    """Return the newest started task of each slot that should run."""
     ordered = sorted(history, key=lambda task: task.created)
     wanted = {task.slot for task in ordered if task.desired not in REPLACED}
     return list({task.slot: task for task in ordered if task.slot in wanted and has_started(task)}.values())
@@ -88,7 +89,7 @@ def _has_stopped(task: Task) -> bool:
 
 
 def _read_endangered(engine: Engine, policy: Policy) -> list[Effect]:
-    """The other nodes cannot be asked in time, so what is shared storage on this manager counts as shared on all."""
+    """Read the tasks that may start without their data. This manager's shared storage counts for all: no other can be asked in time."""
     workloads = read_workloads(engine, policy)
     shared = dict.fromkeys(workloads.nodes, shared_storage(engine))
     return endangered(dataclasses.replace(workloads, shared=shared))
@@ -107,7 +108,7 @@ def hold_after_outage(engine: Engine, policy: Policy, *, check: bool = False) ->
 
     attempted = "hold the tasks with local data"
     effects = wait_for(attempt, lambda dummy: True, attempted=attempted, timeout=_ELECTION, tolerate=ELECTION_ERRORS)
-    unheld = [f"{effect.where}, and cannot be held there: {effect.obstacle}" for effect in effects if not effect.hold]
+    unheld = [effect.where + ", and cannot be held there: " + effect.obstacle for effect in effects if not effect.hold]
     return HoldResult(changed=bool(written), services=sorted(written), impact=unheld)
 
 
@@ -174,15 +175,12 @@ def _has_unknown_nodes(engine: Engine) -> bool:
 
 def _describe_wait(held: NodeHolds) -> str:
     if held.node is None:
-        node = held.node_id
         state = "has been removed"
     elif held.node.state == "ready":
-        node = held.node.name
         state = f"has the availability {held.node.availability}"
     else:
-        node = held.node.name
         state = f"is {held.node.state}"
-    return (
-        f"{', '.join(held.names)}: held on {node}, which has the data and {state}. Swarm will start the tasks when that "
-        "node is back. Then release the hold: ansible-playbook quorate.swarm.bring_nodes_back"
-    )
+    node = held.node.name if held.node else held.node_id
+    where = say.text("{}: held on {}, which has the data and {}. ", ", ".join(held.names), node, state)
+    command = say.playbook("bring_nodes_back")
+    return where + say.text("Swarm will start the tasks when that node is back. Then release the hold: {}", command)

@@ -16,20 +16,16 @@ from __future__ import annotations
 import collections
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.services.running_tasks import is_restarted
+from ...engine.services.task_errors import show_tasks
 from ...errors import Unsettled, UpdateFailed
 from ...wait import wait_for
 from ...workloads.node_rules import changed_spec
-from ...workloads.overrides.placing_label import (
-    VERSION,
-    Slots,
-    confined,
-    recorded_slots,
-    without_placing,
-)
+from ...workloads.overrides.placing_label import VERSION, Slots, confined, recorded_slots, without_placing
 from ...workloads.overrides.spec_edits import placement_of, with_placement
 
 #: Label of a node that was active before it was paused here. Its value is the version.
@@ -37,7 +33,7 @@ PAUSED = "quorate.swarm.placing-paused"
 
 
 def occupied_slots(spec: Json, tasks: t.Iterable[Task]) -> dict[int, str]:
-    """The node of each slot whose task is assigned, or has ended and will not be replaced."""
+    """Return the node of each slot whose task is assigned, or has ended and will not be replaced."""
     newest = {task.slot: task for task in sorted(tasks, key=lambda task: task.created)}
     occupied = {}
     for slot, task in newest.items():
@@ -72,7 +68,7 @@ def is_paused_for_placing(node: Json) -> bool:
 
 
 def resumed(spec: Json) -> dict[str, t.Any]:
-    """The spec of a node without our pause. A node that somebody has drained since stays drained."""
+    """Return the spec of a node without our pause. A node that somebody has drained since stays drained."""
     if PAUSED not in (spec.get("Labels") or {}):
         return dict(spec)
     availability = "active" if spec["Availability"] == "pause" else spec["Availability"]
@@ -147,10 +143,10 @@ class Placer:
         for slot, node_id in sorted(occupied_slots(self._spec, self._tasks()).items()):
             home = self._slots.get(slot, node_id)
             if node_id != home:
-                moved.append(f"task {name}.{slot} was restarted away from {self._nodes[home].hostname}")
+                moved.append(f"task {name}.{slot} was restarted away from " + say.node(self._nodes[home].hostname))
         if moved:
-            remedy = f"Its data is still there. See docker service ps --no-trunc {name}"
-            raise UpdateFailed(f"keep the tasks of {name} with their data", "; ".join(moved), remedy)
+            remedy = say.text("Its data is still there. See {}", show_tasks(name))
+            raise UpdateFailed(f"keep the tasks of {name} with their data", say.join("; ", moved), remedy)
 
     def _add(self, slot: int, placed: Slots) -> None:
         target = self._slots[slot]
@@ -167,7 +163,7 @@ class Placer:
             for node_id in rivals:
                 self._engine.update_node(node_id, _paused, attempted=f"pause node {node_id}")
             self._write({**placed, slot: target}, per_node=counts[target] + 1)
-            self._wait(unassigned, f"place task {slot} on {self._nodes[target].hostname}")
+            self._wait(unassigned, f"place task {slot} on " + say.node(self._nodes[target].hostname))
         finally:
             if rivals:
                 resume_nodes(self._engine)
@@ -197,8 +193,10 @@ class Placer:
         wait_for(
             outstanding,
             lambda found: not found,
-            attempted=f"{attempted} (service {name})",
+            attempted=say.text("{} (service {})", attempted, name),
             timeout=self._timeout,
             tolerate=(Unsettled,),
-            remedy=f"See docker service ps --no-trunc {name}. The service stays confined to the nodes with its data until the next run",
+            remedy=say.text(
+                "See {}. The service stays confined to the nodes with its data until the next run", show_tasks(name)
+            ),
         )

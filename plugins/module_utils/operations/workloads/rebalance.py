@@ -16,10 +16,12 @@ import posixpath
 import typing as t
 import urllib.parse
 
+from ... import say
 from ...encoding import Json
 from ...engine.model import Task, replicas_of
 from ...engine.services.placement import is_active, nodes_with_port_taken
 from ...engine.services.storage import AnonymousVolume, Policy, disposable_patterns, is_anonymous, is_named, mounts_of
+from ...engine.services.task_errors import show_tasks
 from ...engine.survey import survey
 from ...errors import ELECTION_ERRORS, EngineError, Refused, SwarmError, Unsettled, UpdateFailed
 from ...host.critical import uninterrupted
@@ -52,17 +54,18 @@ def choose(services: t.Iterable[Json], params: t.Mapping[str, t.Any]) -> list[Js
         unknown -= named
     if unknown - {"*"}:
         attempted = f"rebalance {', '.join(sorted(unknown))}"
-        raise Refused(attempted, "the swarm has no such service", "Correct the name; see docker service ls")
+        remedy = say.text("Correct the name; see {}", say.command("docker service ls"))
+        raise Refused(attempted, "the swarm has no such service", remedy)
     return chosen
 
 
 def _names(service: Json) -> set[str]:
-    """ID and name in lower case: Swarm ignores the letter case of service names."""
+    """Return the ID and the name in lower case: Swarm ignores the letter case of service names."""
     return {service["ID"].lower(), service["Spec"]["Name"].lower()}
 
 
 def _pattern(wanted: str) -> str:
-    """The NAME of `NAME` or `service/NAME`, in lower case."""
+    """Return the NAME of `NAME` or `service/NAME`, in lower case."""
     parsed = parse_object_name(wanted)
     return (parsed.name if parsed.kind == "service" and parsed.name else wanted).lower()
 
@@ -102,7 +105,7 @@ def _doubt_about_other_nodes(spec: Json) -> str:
 
 
 def anonymous_targets(spec: Json, image_volumes: t.Iterable[str]) -> set[str]:
-    """The paths at which each task of a service gets a new volume, given the VOLUME paths of its image."""
+    """Return the paths at which each task of a service gets a new volume, given the VOLUME paths of its image."""
     mounts = {posixpath.normpath(mount.get("Target") or ""): mount for mount in mounts_of(spec)}
     targets = {*mounts, *map(posixpath.normpath, image_volumes)}
     return {target for target in targets if target not in mounts or is_anonymous(mounts[target])}
@@ -118,7 +121,7 @@ def reported_volumes(option: Json) -> dict[str, list[AnonymousVolume]]:
 
 
 def stall_timeout(spec: Json, wait_timeout: float) -> float:
-    """Seconds within which an update must progress: its configured delays, a task's stop time, and the operator's margin."""
+    """Return the seconds within which an update must progress: its configured delays, a task's stop time, and the operator's margin."""
     update = spec.get("UpdateConfig") or {}
     grace = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("StopGracePeriod") or 10 * _SECOND
     return wait_timeout + ((update.get("Delay") or 0) + (update.get("Monitor") or 5 * _SECOND) + grace) / _SECOND
@@ -144,7 +147,8 @@ class UpdateProgress:
 
     def __repr__(self) -> str:
         words = f", update {self.state}" if self.state else ""
-        return f"{self.ready} of {self.wanted} tasks ready, {self.others} others{words}; {self.problem}".rstrip("; ")
+        counts = f"{self.ready} of {self.wanted} tasks ready, {self.others} others{words}"
+        return say.text("{}; {}", counts, self.problem).rstrip("; ")
 
     @property
     def failed(self) -> bool:
@@ -163,16 +167,16 @@ def progress(service: Json, tasks: t.Sequence[Task], *, started_before: str) -> 
     new = [task for task in tasks if task.force_update == (template.get("ForceUpdate") or 0)]
     ready = sum(task.state == "running" and is_active(task) for task in new)
     failed = sorted((task for task in new if task.error), key=lambda task: task.created, reverse=True)
-    errors = tuple(dict.fromkeys(task.error for task in failed[:5]))
+    errors = tuple(dict.fromkeys(say.quoted(task.error) for task in failed[:5]))
     image = (template.get("ContainerSpec") or {}).get("Image")
-    problem = [status.get("Message") or ""] if begun else []
-    problem += [f"tasks with the image {image} do not start: {'; '.join(errors)}"] if errors else []
+    problem = [say.quoted(status.get("Message") or "")] if begun else []
+    problem += [f"tasks with the image {image} do not start: " + say.join("; ", errors)] if errors else []
     return UpdateProgress(
         ready=ready,
         others=sum(is_active(task) for task in tasks) - ready,
         wanted=replicas_of(service["Spec"]),
         state=(status.get("State") or "") if begun else "",
-        problem="; ".join(problem),
+        problem=say.join("; ", problem),
         task_errors=errors,
     )
 
@@ -249,7 +253,7 @@ class Rebalance:
         return True
 
     def _note_crowded_services(self) -> None:
-        """Mark as many of the remaining services as would have to move, first those without local data."""
+        """Mark the remaining services that would have to move to even out the nodes, first those without local data."""
         load = load_of(self._tasks)
         even = [entry for entry in self.results if entry.outcome == "even" and entry.id in self._services]
         for entry in even:
@@ -265,7 +269,7 @@ class Rebalance:
             entry.moves = spread.moves
             if self._has_data(entry.id):
                 entry.outcome = "local_data"
-                movable = f"{self._local_data(entry.id)}. To relieve that node, use quorate.swarm.move_data"
+                movable = self._local_data(entry.id) + ". To relieve that node, use quorate.swarm.move_data"
                 entry.reason = self._anonymous_data(entry.id) or movable
                 continue
             entry.outcome = "crowded"
@@ -294,15 +298,15 @@ class Rebalance:
         workloads = read_workloads(self._engine, Policy.from_options(self._params))
         self._workloads = dataclasses.replace(workloads, anonymous=reported_volumes(self._params["anonymous_volumes"]))
         nodes = self._workloads.nodes.values()
-        unsure = [f"{node.name}: {node.state}" for node in nodes if node.state not in ("ready", "down")]
+        unsure = [say.text("{}: {}", node.name, node.state) for node in nodes if node.state not in ("ready", "down")]
         if unsure:
             raise Unsettled(
                 "rebalance services",
-                f"the state of the tasks is unknown on {', '.join(unsure)}",
+                say.text("the state of the tasks is unknown on {}", say.join(", ", unsure)),
                 "Start the engines of these nodes, or wait until they are down, or remove them",
             )
         times = collections.Counter(node.hostname for node in nodes)
-        self._names = {node.id: node.hostname if times[node.hostname] == 1 else node.name for node in nodes}
+        self._names = {node.id: node.hostname if times[node.hostname] == 1 else str(node.name) for node in nodes}
         self._services = {service["ID"]: dict(service) for service in self._workloads.services}
         self._tasks = [*workloads.tasks, *self._unlisted_tasks()]
 
@@ -320,7 +324,7 @@ class Rebalance:
 
     def _local_data(self, service_id: str) -> str:
         """Describe the data that the tasks of a service would leave behind; empty if there is none."""
-        return "; ".join(effect.where for effect in self._impact([service_id]).with_fate(Fate.LEAVES_DATA))
+        return say.join("; ", (effect.where for effect in self._impact([service_id]).with_fate(Fate.LEAVES_DATA)))
 
     def _anonymous_data(self, service_id: str) -> str:
         """Describe the content that the tasks of a service would or might lose, with the remedy; empty if there is none."""
@@ -328,13 +332,12 @@ class Rebalance:
         name = self._services[service_id]["Spec"]["Name"]
         if losses := [effect.loss for effect in impact.effects if effect.lost]:
             entries = sorted({f"{name}:{target}" for effect in impact.effects for target in effect.lost})
-            return f"{'; '.join(losses)}. If those files may be lost, add {','.join(entries)} to disposable_volumes"
+            remedy = f"If those files may be lost, add {','.join(entries)} to " + say.option("disposable_volumes")
+            return say.text("{}. {}", say.join("; ", losses), remedy)
         unseen = [effect.node for effect in impact.effects if effect.node_id not in self._workloads.anonymous]
         if unseen and self._may_have_anonymous_volume(self._services[service_id]["Spec"]):
-            return (
-                f"service {name} may have files in an anonymous volume on {', '.join(unseen)}, which this run has not "
-                "inspected. Run the playbook quorate.swarm.rebalance on all nodes"
-            )
+            doubt = say.text("service {} may have files in an anonymous volume on {}", name, say.nodes(unseen))
+            return doubt + ", which this run has not inspected. Run the playbook quorate.swarm.rebalance on all nodes"
         return ""
 
     def _may_have_anonymous_volume(self, spec: Json) -> bool:
@@ -361,14 +364,15 @@ class Rebalance:
         return bool(self._local_data(service_id) or self._anonymous_data(service_id))
 
     def _bound_to_data(self, service_id: str) -> str:
-        """Why a service must stay where it is; empty when its tasks may move."""
+        """Say why a service must stay where it is; empty when its tasks may move."""
         if not self._workloads.policy.allow_empty and (anonymous := self._anonymous_data(service_id)):
             return anonymous
         where = self._local_data(service_id)
         if where and not self._workloads.policy.allow_empty:
-            return f"{where}. To move it without its data, set allow_empty_volumes=true; with its data, rebalance_move_data=true"
+            allow = say.switch("allow_empty_volumes", "=true")
+            return where + say.text(". To move it without its data, {}; with its data, rebalance_move_data=true", allow)
         if where and (self._services[service_id]["Spec"].get("UpdateConfig") or {}).get("Order") == "start-first":
-            return f"{where}, and its update order start-first could run two tasks on the same data"
+            return where + ", and its update order start-first could run two tasks on the same data"
         return ""
 
     def _judge(self, service_id: str) -> Spread:
@@ -380,7 +384,7 @@ class Rebalance:
         return judge(service, places, self._tasks, by_load=True)
 
     def _counts_by_host(self, spread: Spread, counts: t.Mapping[str, int]) -> dict[str, int]:
-        """Numbers of tasks by host name, on the nodes that have one or may have one."""
+        """Count the tasks by host name, on the nodes that have one or may have one."""
         return {name: counts.get(node, 0) for node, name in self._names.items() if node in spread.wanted}
 
     def _undo_scale_up(self, service_id: str, name: str) -> None:
@@ -470,18 +474,20 @@ class Rebalance:
                 timeout=stall_timeout(before["Spec"], self._params["wait_timeout"]),
                 sleep=1.0,
                 tolerate=ELECTION_ERRORS,
-                remedy=f"Swarm continues the update; see docker service ps --no-trunc {name}, and run again",
+                remedy=say.text("Swarm continues the update; see {}, and run again", show_tasks(name)),
             )
 
         seen = seen_with_more_than(-1)
         while not seen.ended:
             seen = seen_with_more_than(seen.ready)
         if seen.failed:
+            ways = (say.command("docker service {} {}", verb, name) for verb in ("update", "rollback"))
             raise UpdateFailed(
                 attempted,
-                f"its update is {seen.state.replace('_', ' ')}: {seen.problem}",
-                f"See docker service ps --no-trunc {name}, fix what keeps the tasks from running, and then run docker "
-                f"service update {name}, or docker service rollback {name}",
+                f"its update is {seen.state.replace('_', ' ')}: " + seen.problem,
+                say.text(
+                    "See {}, fix what keeps the tasks from running, and then run {}, or {}", show_tasks(name), *ways
+                ),
                 service=name,
                 update_state=seen.state,
                 task_errors=list(seen.task_errors),

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.services.activity import unreplaced_tasks
 from ...engine.services.running_tasks import update_state
+from ...engine.services.task_errors import show_tasks
 from ...errors import ELECTION_ERRORS, SwarmError
 from ...module import Host
 from ...results.restart import RestartResult
@@ -65,7 +67,7 @@ def _restart_on_node(engine: Engine, service: Json, slots: Slots, timeout: float
         attempted=f"restart service {name} on the node with its data",
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
-        remedy=f"See docker service ps --no-trunc {name}. The service stays confined to that node until the next run",
+        remedy=say.text("See {}. The service stays confined to that node until the next run", show_tasks(name)),
     )
     Placer(engine, service_id, final, slots, timeout).finish()
 

@@ -16,6 +16,7 @@ from ... import say
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.services.activity import Activity, abandoned_tasks, activity_of, resting_tasks, runs_to_completion
+from ...engine.services.task_errors import show_tasks
 from ...errors import ELECTION_ERRORS, Refused, SwarmError, UpdateFailed
 from ...module import Host
 from ...moment import moment_text
@@ -134,5 +135,5 @@ def _wait_until_running(engine: Engine, move: _ServiceReturn, timeout: float) ->
         attempted=f"start the tasks of {name} on the nodes with their data",
         timeout=timeout,
         tolerate=ELECTION_ERRORS,
-        remedy=f"See docker service ps --no-trunc {name}. The service stays confined to those nodes",
+        remedy=say.text("See {}. The service stays confined to those nodes", show_tasks(name)),
     )

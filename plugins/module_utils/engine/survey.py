@@ -133,8 +133,10 @@ def _manager_error(local: LocalState) -> SwarmError:
     return NotAManager(attempted, "it is in no swarm" if local.state == "inactive" else "it is a worker")
 
 
-def wait_until_settled(engine: Engine, *, timeout: float) -> tuple[Node, ...]:
+def wait_until_settled(engine: Engine, *, timeout: float, option: str = "wait_timeout") -> tuple[Node, ...]:
     """Wait until there is a leader, a reachable majority, and no node in state unknown, and return the nodes.
+
+    `option` names the source of the timeout in the error.
 
     Raises:
         SwarmError: Why there is no quorum, or Unsettled, with the nodes that are unknown.
@@ -142,6 +144,6 @@ def wait_until_settled(engine: Engine, *, timeout: float) -> tuple[Node, ...]:
     found = survey(engine, timeout=timeout, settled=True)
     found.require_manager()
     for reason in settling_reasons(found.nodes):
-        remedy = "Start the engines of these nodes or remove the nodes, or increase " + say.option("wait_timeout")
+        remedy = "Start the engines of these nodes or remove the nodes, or increase " + say.option(option)
         raise Unsettled("wait for the swarm to settle", f"timed out after {timeout:g} s: " + reason.message, remedy)
     return found.nodes

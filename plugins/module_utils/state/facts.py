@@ -225,7 +225,7 @@ class _Reader:
                 name, say.quoted(error.strerror or error), "Check the permissions; state directories belong to root"
             )
         except SwarmError as error:
-            self._add(name, error.cause, error.remedy, type(error))
+            self._add(name, error.cause, error.remedy, type(error), **error.details)
         return None
 
     def raft(
@@ -267,7 +267,7 @@ class _Reader:
                 self._add(NODE_CERTIFICATE, f"it was not issued by {ROOT_CA}")
         if moment < certificate.not_before:
             cause = f"it is not valid before {certificate.not_before}, and this host's time is {moment}"
-            self._add(NODE_CERTIFICATE, cause, "Set the clock of this host")
+            self._add(NODE_CERTIFICATE, cause, "Set the clock of this host", not_before=certificate.not_before)
         for name, end in ((NODE_CERTIFICATE, certificate.not_after), (ROOT_CA, root_ca_expires or moment)):
             if end < moment:
                 cause = f"it expired at {end}, and no engine starts a swarm with an expired certificate"
@@ -315,12 +315,16 @@ class _Reader:
             self._add(RAFT, f"its WAL belongs to node {position.node_id}, the certificate to node {node_id}")
 
 
+def _malformed(flaw: str) -> BadArchive:
+    return BadArchive("", f"{flaw}: an engine would not start at all", _ANOTHER, flaw=flaw)
+
+
 def parse_docker_state(data: bytes) -> dict[str, t.Any]:
     """Parse docker-state.json, a JSON object (moby/moby daemon/cluster/noderunner.go, nodeStartConfig)."""
     try:
         return dict(parse_json(data, dict, "docker-state.json"))
     except BadJson:
-        raise BadArchive("", "it is not a JSON object: an engine would not start at all", _ANOTHER) from None
+        raise _malformed("it is not a JSON object") from None
 
 
 def parse_known_managers(data: bytes) -> tuple[tuple[str, str], ...]:
@@ -329,7 +333,7 @@ def parse_known_managers(data: bytes) -> tuple[tuple[str, str], ...]:
         managers = parse_json(data, [{"node_id": str, "addr": str}], "state.json")
         return tuple((manager["node_id"], manager["addr"]) for manager in managers)
     except BadJson:
-        raise BadArchive("", "it is not a list of managers: an engine would not start at all", _ANOTHER) from None
+        raise _malformed("it is not a list of managers") from None
 
 
 def read_cluster_id(directory: Path) -> str | None:

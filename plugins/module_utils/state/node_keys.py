@@ -119,7 +119,7 @@ def parse_node_key(pem: bytes) -> NodeKey:
         raise BadArchive(attempted, "its headers or its base64 data are malformed", _DAMAGED) from None
     if any(record.startswith(b"\x08\x02") for record in records):  # sealed with Fernet
         cause = "it was written by a FIPS build of the engine, whose encryption this collection does not support"
-        raise BadArchive(attempted, cause, "Use the engine that wrote it")
+        raise BadArchive(attempted, cause, "Use the engine that wrote it", fips=True)
     if not all((_SEALED if sealed else _CLEAR).fullmatch(record) for record in records):
         cause = f"the key is {'encrypted' if sealed else 'in clear'}, but its raft-dek is not"
         raise BadArchive(attempted, cause, _DAMAGED)

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import base64
 import dataclasses
 import json
+import re
 import shutil
 import time
 
@@ -112,6 +114,21 @@ def test_an_expired_certificate(machine, monkeypatch):
     monkeypatch.setattr(time, "time", lambda: later)
     (problem,) = machine.problems()
     assert "swarm-node.crt: it expired" in problem
+
+
+def test_a_certificate_from_the_future_is_blamed_on_the_clock(machine, monkeypatch):
+    earlier = time.time() - 30 * 86400
+    monkeypatch.setattr(time, "time", lambda: earlier)
+    assert [problem.remedy for problem in start_problems(machine.as_seen())] == ["Synchronize the clock of this host"]
+
+
+def test_the_key_of_a_fips_engine_gets_a_warning_and_no_alarm(machine):
+    path = machine.state.path / real_states.NODE_KEY
+    fernet = base64.b64encode(b"\x08\x02\x12\x05gAAAA").decode()
+    path.write_text(re.sub("raft-dek: .*", f"raft-dek: {fernet}", path.read_text()))
+    warnings = []
+    assert start_problems(machine.as_seen(warnings=warnings)) == []
+    assert "not checked: it was written by a FIPS build" in warnings[0]
 
 
 def test_a_log_that_every_read_catches_in_the_middle_of_a_write_is_not_damaged(machine, monkeypatch):

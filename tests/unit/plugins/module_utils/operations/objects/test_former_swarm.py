@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
+import pytest
+
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import former_swarm
 from ansible_collections.quorate.swarm.plugins.module_utils.state.directory import StateDir
 from ansible_collections.quorate.swarm.plugins.module_utils.state.node_keys import parse_node_key, unlock_key_text
@@ -38,3 +41,15 @@ def test_the_private_engine_gets_an_unlocked_copy_and_the_managers_state_stays(t
         assert former.look_up([]).hostnames == former_swarm.look_up_here(host, []).hostnames == hostnames
         former.read([], timeout=1)
     assert (sealed, set(hidden), files() == before) == ([False], {key}, True)
+
+
+@pytest.mark.parametrize("name", ["nightly.tar.gz", None])
+def test_an_error_calls_a_temporary_copy_by_the_name_of_the_archive(tmp_path, monkeypatch, name):
+    copy = tmp_path / "copy"
+    copy.write_text("no archive")
+    params = {"archive": str(copy), "archive_name": name, "unlock_keys": []}
+    host = SimpleNamespace(state=StateDir(tmp_path / "swarm"), params=params)
+    monkeypatch.setattr(former_swarm, "require_programs", lambda: None)
+    with pytest.raises(BadArchive) as raised, former_swarm.open_former_swarm(host):
+        pass
+    assert raised.value.attempted == f"read the archive {name or copy}"

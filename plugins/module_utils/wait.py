@@ -48,12 +48,19 @@ def wait_for(
             seen = probe()
             if done(seen):
                 return seen
-            last = "last observed state: " + (say.text("'{}'", seen) if isinstance(seen, Message) else repr(seen))
+            last = "last observed state: " + _shown(seen)
         except tolerate as error:
             last = str(error)
         if clock() >= end:
             raise TimedOut(attempted, say.text("timed out after {:g} s; {}", timeout, last), remedy, timeout=timeout)
         pause(min(sleep, max(0.0, end - clock())))
+
+
+def _shown(seen: object) -> str:
+    """Format an answer like repr(), but keep the values of a message, also in a list."""
+    if isinstance(seen, list):
+        return say.text("[{}]", say.join(", ", map(_shown, seen)))
+    return say.text("'{}'", seen) if isinstance(seen, Message) else repr(seen)
 
 
 def watch(

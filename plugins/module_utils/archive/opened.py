@@ -96,7 +96,8 @@ def naming_the_archive(archive: ArchiveFacts, copy: Path) -> t.Iterator[None]:
         if "path" in error.details:
             error.details["path"] = _in_archive(error.details["path"], archive, copy)
         values = (error.details.get("path", ""), *walk(error.attempted))
-        if isinstance(error, BadArchive) and not any(value.startswith(str(archive.path)) for value in values):
+        names = (str(archive.path), format(archive.path))  # they differ for a temporary copy
+        if isinstance(error, BadArchive) and not any(value.startswith(names) for value in values):
             error.attempted += f" in {archive.path}"
         raise
 

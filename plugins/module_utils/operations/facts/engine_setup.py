@@ -76,7 +76,7 @@ def _creation_options(network: Json) -> list[str]:
 
 
 def _defined_volumes(engine: Engine) -> dict[str, str] | None:
-    """Return the driver of each named volume that is not plain local storage. Its options may contain a password."""
+    """Return the driver of each volume of a plugin, a device or a share. Its options are left out: they may have a password."""
     try:
         shared = shared_storage(engine)
         listed = volumes_of(engine)

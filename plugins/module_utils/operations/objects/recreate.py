@@ -201,10 +201,10 @@ class Recreation:
         """Say how many tasks of a service run, and the error of the last one that failed."""
         status = service["ServiceStatus"]
         failed = [task for task in tasks if task.error]
-        error = max(failed, key=lambda task: task.created).error if failed else "none has failed"
-        text = f"{name_of(service)}: {status['RunningTasks']} of {status['DesiredTasks']} tasks run, {error}"
+        error = say.quoted(max(failed, key=lambda task: task.created).error) if failed else "none has failed"
+        text = f"{name_of(service)}: {status['RunningTasks']} of {status['DesiredTasks']} tasks run, " + error
         if service["ID"] in self._placers:
-            return f"{text}; it stays confined to the nodes with its data until the next run"
+            return text + "; it stays confined to the nodes with its data until the next run"
         return text
 
     def _compare(self, changes: t.Iterable[ObjectChange]) -> None:

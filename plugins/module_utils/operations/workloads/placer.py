@@ -157,7 +157,7 @@ class Placer:
             tasks = [task for task in self._tasks() if task.slot == slot]
             if occupied_slots(self._spec, tasks):
                 return []
-            return [task.error or task.state for task in tasks] or ["no task yet"]
+            return [say.quoted(task.error or task.state) for task in tasks] or ["no task yet"]
 
         try:
             for node_id in rivals:

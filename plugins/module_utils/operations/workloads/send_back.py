@@ -125,8 +125,8 @@ def _wait_until_running(engine: Engine, move: _ServiceReturn, timeout: float) ->
         if runs_to_completion(move.final, tasks):
             running.update(task.slot for task in back if task.state == "complete")
         running.update(task.slot for task in resting_tasks(move.final, tasks) if task in back)
-        errors = {task.slot: task.error for task in tasks if task.error}
-        return [f"task {slot}: {errors.get(slot, 'not running')}" for slot in sorted(move.wanted.keys() - running)]
+        errors = {task.slot: say.quoted(task.error) for task in tasks if task.error}
+        return [f"task {slot}: " + errors.get(slot, "not running") for slot in sorted(move.wanted.keys() - running)]
 
     name = move.spec["Name"]
     wait_for(

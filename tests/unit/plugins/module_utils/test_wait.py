@@ -8,12 +8,14 @@ from typing import Callable
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import (
     Locked,
     SwarmError,
     TimedOut,
     Unsettled,
 )
+from ansible_collections.quorate.swarm.plugins.module_utils.message import Kind, kind_of, walk
 from ansible_collections.quorate.swarm.plugins.module_utils.wait import wait_for
 from ansible_collections.quorate.swarm.tests.unit.plugins.conftest import Clock
 
@@ -68,3 +70,11 @@ def test_other_errors_end_the_wait(clock: Clock) -> None:
     with pytest.raises(Locked):
         wait_for(probe(Locked("read", "locked")), lambda dummy: True, attempted="see", timeout=9, tolerate=(Unsettled,))
     assert clock.pauses == []
+
+
+def test_an_error_in_the_last_answer_stays_a_quotation(clock: Clock) -> None:
+    error = 'can\'t open "/data"'
+    with pytest.raises(TimedOut) as raised:
+        wait_for(lambda: ["no task", say.quoted(error)], lambda seen: not seen, attempted="start", timeout=1)
+    assert raised.value.cause == f"timed out after 1 s; last observed state: ['no task', '{error}']"
+    assert [part for part in walk(raised.value.cause) if kind_of(part) is Kind.QUOTED] == [error]

@@ -52,6 +52,7 @@ from simulated_swarm import Json, World  # noqa: E402
 
 from ansible_collections.quorate.swarm.plugins.action.swarm_plan import OPERATIONS  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.module_utils.argspec import checked_arguments  # noqa: E402
+from ansible_collections.quorate.swarm.plugins.module_utils.message_json import pack  # noqa: E402
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings import specs  # noqa: E402
 from ansible_collections.quorate.swarm.tests.unit import quick_age  # noqa: E402
 
@@ -139,6 +140,7 @@ def begin(self: basic.AnsibleModule, *args: Any, **options: Any) -> None:
             world.hosts, world.swarms = json.loads(before)
         with (WORLD.folder / "answers").open("a") as answers:
             answers.write(json.dumps([name, answer]) + "\n")
+    answer = pack(answer)
     if answer.pop("failed", False):
         self.fail_json(**answer)
     self.exit_json(**answer)

@@ -11,6 +11,7 @@ import time
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import manifest as manifest_module
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup import BackupResult
@@ -34,7 +35,12 @@ def swarm_backup(call: Call) -> Json:
     if stops and world.leader(cluster) == host["node"] and others and options["leader"] == "refuse":
         raise Failed("Could not back up: this host is the leader.")
     if stops and not others and not options["allow_control_plane_outage"]:
-        raise Failed("Could not back up: it is the only manager. Set allow_control_plane_outage to accept that.")
+        raise Failed(
+            say.text(
+                "Could not back up: it is the only manager. {} to accept that.",
+                say.capitalized(say.switch("allow_control_plane_outage")),
+            )
+        )
     created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     name = manifest_module.archive_name(cluster=cluster, node=host["node"], created=created)
     archive = f"{options['directory']}/{name}"
@@ -102,7 +108,12 @@ def _inspect(call: Call, path: str) -> ArchiveInfo:
         deep, by_hand = call.options["level"] in ("raft", "boot"), "made_by_hand" in content
         size, manifest = call.path(path).stat().st_size, None if by_hand else Manifest.from_json(content["manifest"])
         if deep and content["swarm"]["key"] not in ("", *(call.options["unlock_keys"] or ())):
-            raise Failed("Could not open it: none of the keys does. Give the right one in unlock_keys.", "wrong_key")
+            raise Failed(
+                say.text(
+                    "Could not open it: none of the keys does. Give the right one in {}.", say.option("unlock_keys")
+                ),
+                "wrong_key",
+            )
         if by_hand and not deep:
             raise Failed("Could not read the archive: it has no manifest.", "bad_archive")
     except Failed as error:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import BringBackResult, ObjectOutcome
 from simulated.backup import read_archive
@@ -22,7 +23,13 @@ def swarm_bring_back(call: Call) -> Json:
     if call.options["archive"]:
         source = read_archive(call, call.options["archive"])["manifest"]["cluster"]["id"]
     if source != call.host["cluster"] and not (call.options["everything"] or call.options["allow_other_swarm"]):
-        raise Failed(f"Could not bring back: the archive is of swarm {source}. Set allow_other_swarm.")
+        raise Failed(
+            say.text(
+                "Could not bring back: the archive is of swarm {}. {}.",
+                source,
+                say.capitalized(say.switch("allow_other_swarm")),
+            )
+        )
     there = call.world.swarm(call.name).setdefault("brought_back", [])
     wanted = ["secret/password", "service/web"] if call.options["everything"] else call.options["objects"]
     missing = [word for word in wanted if word not in there]

@@ -9,6 +9,7 @@ import dataclasses
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine import model
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
@@ -53,7 +54,13 @@ def swarm_maintenance(call: Call) -> Json:
         raise Failed(f"Could not take {node} out of service: {others} are in maintenance.")
     left = [is_up for other, is_up in call.world.members(call.host["cluster"]).items() if other != node]
     if entry["member"] and sum(left) <= (len(left) + 1) // 2 and not options["allow_outage"]:
-        raise Failed(f"Could not take {node} out of service: the quorum would be lost. Set allow_outage.")
+        raise Failed(
+            say.text(
+                "Could not take {} out of service: the quorum would be lost. {}.",
+                node,
+                say.capitalized(say.switch("allow_outage")),
+            )
+        )
     absence = absence or MaintenanceRecord(entry["role"], entry["availability"], moment_text(), "")
     entry["labels"][IN_MAINTENANCE] = str(dataclasses.replace(absence, run=options["run"]))
     entry["availability"] = "drain"

@@ -9,6 +9,7 @@ import dataclasses
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.host_storage import HostStorage
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMemberInfo
@@ -43,7 +44,13 @@ def swarm_recover(call: Call) -> Json:
         raise Failed("Could not recover: none of the unlock keys fits.", "wrong_key")
     moved_from = members[host["node"]] if members[host["node"]] not in (host["address"], host["lent"]) else None
     if moved_from and not options["move_address"]:
-        raise Failed(f"Could not recover: {moved_from} does not lead to this host. Set move_address.")
+        raise Failed(
+            say.text(
+                "Could not recover: {} does not lead to this host. {}.",
+                moved_from,
+                say.capitalized(say.switch("move_address")),
+            )
+        )
     result = dataclasses.replace(result, moved_from=moved_from)
     impact = [f"{name}.1 will stay with its data" for name in swarm.get("databases", ())]
     if options["preview"]:

@@ -16,6 +16,7 @@ import time
 from ansible.errors import AnsibleConnectionFailure
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.results import repair
 from ansible_collections.quorate.swarm.plugins.module_utils.results.backup_info import RaftMemberInfo
@@ -38,7 +39,7 @@ def swarm_repair(call: Call) -> Json:
     if found.identity_request and not options["worker_identity"]:
         raise Failed("Could not repair this node: a worker needs worker_identity.")
     if found.loss and found.loss.drops_committed and not options["allow_dropping_committed"]:
-        raise Failed("Could not repair this node: set allow_dropping_committed.")
+        raise Failed(say.text("Could not repair this node: {}.", say.switch("allow_dropping_committed")))
     if found.method == "alone":
         others = {node: is_up for node, is_up in world.members(host["cluster"]).items() if node != host["node"]}
         if any(others.values()) or not set(others) <= set(options["down_managers"]):

@@ -9,6 +9,7 @@ import dataclasses
 
 from simulated_swarm import Json
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.module_utils.results.forced_cluster import Peer
@@ -35,11 +36,17 @@ def swarm_restore(call: Call) -> Json:
     cluster, node = manifest["cluster"]["id"], manifest["node"]["id"]
     if "made_by_hand" in archive and not options["allow_missing_manifest"]:
         raise Failed(
-            "Could not restore: the archive has no manifest. If it was made by hand, set allow_missing_manifest."
+            say.text(
+                "Could not restore: the archive has no manifest. If it was made by hand, {}.",
+                say.switch("allow_missing_manifest"),
+            )
         )
     if host["cluster"] and not options["replace_state"]:
         state = {"state": world.state(call.name)}
-        raise Failed("Could not restore: this host is in a swarm. Set replace_state.", error_details=state)
+        raise Failed(
+            say.text("Could not restore: this host is in a swarm. {}.", say.capitalized(say.switch("replace_state"))),
+            error_details=state,
+        )
     if swarm["key"] not in ("", *options["unlock_keys"]):
         raise Failed("Could not restore: the unlock key does not fit.", "wrong_key")
     moves = manifest["node"]["address"] != host["address"]
@@ -72,7 +79,14 @@ def swarm_restore(call: Call) -> Json:
     )
     if moves and not options["move_address"]:
         known = {field.name: encode(result)[field.name] for field in dataclasses.fields(ArchivedSwarm)}
-        raise Failed(f"Could not restore: {result.moved_from} does not lead to this host. Set move_address.", **known)
+        raise Failed(
+            say.text(
+                "Could not restore: {} does not lead to this host. {}.",
+                result.moved_from,
+                say.capitalized(say.switch("move_address")),
+            ),
+            **known,
+        )
     if call.check:
         return encode(result)
     quarantine = "/var/lib/docker/swarm.replaced" if host["cluster"] else None

@@ -161,8 +161,9 @@ def _address_remedy(facts: StateFacts, listen_address: str) -> str:
 
     A move changes it along with the raft address, but a separate listen address needs a new value.
     """
-    is_separate = len(facts.known_managers) == 1 and listen_address != host_of(facts.address or "")
-    move = say.playbook("move_manager", {"swarm_listen_address": "0.0.0.0"} if is_separate else {})
+    move = say.playbook("move_manager")
+    if len(facts.known_managers) == 1 and listen_address != host_of(facts.address or ""):
+        move = say.playbook("move_manager", {"swarm_listen_address": "0.0.0.0"})
     return say.text(
         "Bring the address {} back to this host, for example by starting its VPN. If it is gone for good, print the plan that changes it: {}",
         listen_address,

@@ -10,6 +10,8 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import Json
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.resolver import Settings
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.preflight import inspect
@@ -32,5 +34,7 @@ class ActionModule(ActionBase):
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         settings = Settings.of(self, task_vars, role=args["role"])
         findings = inspect(self, settings, args["compared"], args["login"])
+        context = RenderContext(args["role"], PrintedCommands(self, task_vars))
+        findings.problem = render(findings.problem, context)  # the printed line cannot keep its values
         self._display.display(findings.as_line(), screen_only=True)
         return result

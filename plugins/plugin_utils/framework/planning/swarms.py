@@ -211,3 +211,8 @@ def split_reason(infos: HostInfos) -> str:
 def describe_states(infos: HostInfos) -> str:
     """List the state of each host, to explain why none of them can be used."""
     return say.join("; ", (f"{host}: " + info.why for host, info in sorted(infos.items()))) or "there is no other host"
+
+
+def limited_to(hosts: t.Iterable[str], command: str) -> str:
+    """Add --limit to a command. It is a single value, so that a notice does not take a host in it for its subject."""
+    return say.command(t"{command} {say.literal(say.words(['--limit', ','.join(hosts)]))}")

@@ -30,7 +30,7 @@ def listed_archives(outcome: Outcome[BackupInfo]) -> list[ArchiveInfo]:
 
 
 def stored_archives(play: Play) -> list[Archive]:
-    """The good archives of all swarms, each with the host that has it."""
+    """Return the good archives of all swarms, each with the host that has it."""
     archives = []
     for host, outcome in play.outcomes("archives", BackupInfo).items():
         archives_on = play.for_host(host).options_for(HealthOptions).archives_on

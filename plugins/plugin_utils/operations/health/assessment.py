@@ -9,7 +9,9 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import QuorumHealth
+from ....module_utils.listing import counted
 from ...framework.planning.accepted_findings import AcceptedFindings
 from ...framework.planning.host_info import HostInfo
 from ...framework.planning.plan import Play
@@ -114,7 +116,7 @@ def assess(context: Context) -> SwarmHealth:
         hosts=sorted(swarm.infos),
         worst=findings[0].severity if findings else None,
         findings=findings,
-        summary=f"swarm {swarm.cluster_id}: {_count_findings(findings)}; {_describe_quorum(context, quorum)}",
+        summary=_summary(swarm.cluster_id, findings, quorum, members),
         quorum=quorum,
         autolock=cluster.autolock if cluster else None,
         root_ca_issued=cluster.root_ca_issued if cluster else None,
@@ -133,7 +135,7 @@ def assess(context: Context) -> SwarmHealth:
 
 
 def _idle_services(context: Context) -> dict[str, str]:
-    """The activity of each idle service, by name."""
+    """Return the activity of each idle service, by name."""
     idle = {}
     for service in context.workloads.services:
         activity = context.workloads.activity(service)
@@ -148,7 +150,7 @@ def with_findings(
     """Add the findings of a later check, and drop those that it has outdated."""
     earlier = [finding for finding in swarm.findings if finding not in without]
     findings = _reported(play, swarm.cluster_id, swarm.members, [*earlier, *more])
-    summary = swarm.summary.replace(f": {_count_findings(swarm.findings)};", f": {_count_findings(findings)};", 1)
+    summary = _summary(swarm.cluster_id, findings, swarm.quorum, swarm.members)
     return dataclasses.replace(
         swarm, findings=findings, worst=findings[0].severity if findings else None, summary=summary
     )
@@ -168,16 +170,13 @@ def _reported(
     return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))
 
 
-def _count_findings(findings: t.Iterable[Finding]) -> str:
+def _summary(cluster_id: str, findings: list[Finding], quorum: QuorumHealth | None, members: list[NodeHealth]) -> str:
+    """Count the errors and warnings of a swarm, and describe its quorum."""
     counts = collections.Counter(finding.severity for finding in findings if finding.severity != "info")
-    return ", ".join(f"{count} {severity}{'s' * (count > 1)}" for severity, count in counts.items()) or "healthy"
-
-
-def _describe_quorum(context: Context, quorum: QuorumHealth | None) -> str:
-    if quorum is None:
-        return "no leader"
-    leader = next((context.name_of(node) for node in context.nodes if node.is_leader), "none")
-    return f"{quorum_summary(quorum)}, leader {leader}"
+    state = ", ".join(counted(count, severity) for severity, count in counts.items()) or "healthy"
+    leader = next((member.name for member in members if member.leader), "none")
+    managers = say.text(t"{quorum_summary(quorum)}, leader {leader}") if quorum else "no leader"
+    return say.text(t"{say.swarm_label(cluster_id)}{state}; {managers}")
 
 
 def _member(context: Context, node_id: str) -> NodeHealth:

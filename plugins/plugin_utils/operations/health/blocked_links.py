@@ -66,7 +66,7 @@ def cut_off_hosts(context: Context) -> set[str]:
 
 
 def _failures(info: HostInfo) -> list[PortProbe]:
-    """The failed port probes. A dead ingress network says nothing about the port if another network works."""
+    """Return the failed port probes. A dead ingress network says nothing about the port if another network works."""
     failed = [probe for probe in info.facts.ports.probes if probe.error] if info.facts.ports else []
     others = [network for network in info.facts.overlay.networks if not network.ingress] if info.facts.overlay else []
     return [probe for probe in failed if probe.purpose != OVERLAY or not proves_open_port(others, probe.address)]
@@ -84,7 +84,7 @@ def _outside_peer(node: Node) -> LinkEnd:
 
 
 def _raft_listeners(context: Context) -> dict[str, LinkEnd]:
-    """The running managers by raft address. One whose host lacks that address is reported by another check."""
+    """Return the running managers by raft address. One whose host lacks that address is reported by another check."""
     listeners = [_outside_peer(node) for node in context.nodes if node.is_reachable and node.id not in context.hosts]
     for host, info in context.swarm.infos.items():
         peer = _peer(host, info, CLUSTER)
@@ -96,7 +96,7 @@ def _raft_listeners(context: Context) -> dict[str, LinkEnd]:
 
 
 def _members(context: Context, purpose: str) -> dict[str, LinkEnd]:
-    """The running nodes by the address that they advertise. Behind NAT, the node list has another one."""
+    """Return the running nodes by the address that they advertise. Behind NAT, the node list has another one."""
     peers = _gossip_peers(context.swarm.view)
     known = [node for node in _ready_outside(context) if not node.places.isdisjoint(peers)]
     members = [_outside_peer(node) for node in (*known, *(_absent_nodes(context) if purpose == GOSSIP else ()))]
@@ -105,7 +105,7 @@ def _members(context: Context, purpose: str) -> dict[str, LinkEnd]:
 
 
 def _ready_outside(context: Context) -> list[Node]:
-    """The ready nodes that are no hosts of the play. Without Windows nodes, whose ingress endpoint need not answer."""
+    """Return the ready nodes that are no hosts of the play. Without Windows nodes, whose ingress endpoint need not answer."""
     outside = [node for node in context.nodes if node.state == "ready" and node.id not in context.hosts]
     places = context.workloads.places if outside else ()
     windows = {place.node.id for place in places if place.facts.get("node.platform.os") == "windows"}
@@ -117,7 +117,7 @@ def _gossip_peers(info: HostInfo) -> set[str]:
 
 
 def _absent_nodes(context: Context) -> list[Node]:
-    """The ready nodes outside the play that are not gossip peers. Empty while any peer cannot be matched to a node."""
+    """Return the ready nodes outside the play that are not gossip peers. Empty while any peer cannot be matched to a node."""
     peers = _gossip_peers(context.swarm.view)
     known = {info.address for info in context.swarm.infos.values()}.union(*(node.places for node in context.nodes))
     if not peers or peers - known:

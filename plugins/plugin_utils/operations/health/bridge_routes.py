@@ -21,7 +21,7 @@ _USER_BRIDGE = re.compile(r"br-([0-9a-f]{12})")
 
 
 def bridge_remedy(infos: HostInfos, links: t.Iterable[Link]) -> str:
-    """The remedy for the first end of a link that routes the other into a bridge. Empty if there is none."""
+    """Return the remedy for the first end of a link that routes the other into a bridge. Empty if there is none."""
     for link in links:
         for end, other in ((link.source, link.target), (link.target, link.source)):
             route = _connected_route(infos[end.host], other.address) if end.host else None
@@ -34,7 +34,7 @@ def bridge_remedy(infos: HostInfos, links: t.Iterable[Link]) -> str:
 
 
 def _connected_route(info: HostInfo, address: str) -> AddressInfo | None:
-    """The host's address with the smallest subnet that contains another address."""
+    """Return the host's address with the smallest subnet that contains another address."""
     if not is_ip_address(address):
         return None
     covering = (own for own in info.facts.addresses or () if ipaddress.ip_address(address) in _subnet(own))
@@ -46,7 +46,7 @@ def _subnet(own: AddressInfo) -> ipaddress.IPv4Network | ipaddress.IPv6Network:
 
 
 def _advice(host: str, interface: str) -> str:
-    """The remedy for a bridge with a conflicting subnet. Empty for an interface that is not Docker's."""
+    """Return the remedy for a bridge with a conflicting subnet. Empty for an interface that is not Docker's."""
     if bridge := _USER_BRIDGE.fullmatch(interface):
         command = say.ad_hoc(host, f"docker network rm {bridge[1]}")
         return say.text(t"Move the network's containers to one with another subnet, and remove it: {command}")

@@ -10,7 +10,7 @@ from ....module_utils.engine.model import Node
 from ...swarm.applications.data_advice import services_with_data_on
 from ...swarm.applications.observation import Observation
 
-UNLOCK = "ansible-playbook quorate.swarm.unlock"
+UNLOCK = say.playbook("unlock")
 
 
 def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for good, remove it") -> str:
@@ -21,8 +21,8 @@ def removal_advice(seen: Observation, node: Node, lead: str = "If it is gone for
     services = services_with_data_on(seen, node.id)
     if services:
         return f"It has the data of {', '.join(services)}, so do not remove it before that data is moved or restored"
-    return say.text(t"{lead}: ansible-playbook quorate.swarm.remove_node {say.options({'remove_node_node': node.id})}")
+    return say.text(t"{lead}: {say.playbook('remove_node', {'remove_node_node': node.id})}")
 
 
 def rejoin_command(host: str) -> str:
-    return say.text(t"ansible-playbook quorate.swarm.rejoin_manager {say.options({'rejoin_manager_host': host})}")
+    return say.playbook("rejoin_manager", {"rejoin_manager_host": host})

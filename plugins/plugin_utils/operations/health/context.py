@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import functools
-import shlex
 import typing as t
 
 from ....module_utils.engine.model import Node
@@ -18,6 +17,7 @@ from ....module_utils.results.escrow import EscrowEntry
 from ....module_utils.results.info import ClusterInfo, StateDirectoryInfo
 from ....module_utils.results.unlock_key import UnlockKeyResult
 from ...framework.planning.outcome import Outcome
+from ...framework.planning.swarms import limited_to
 from ...swarm.applications.observation import Observation
 from .engine_trouble import Troubles
 from .options import HealthOptions
@@ -58,11 +58,10 @@ class Context(Observation):
         """The cluster object of the swarm; None without a leader."""
         return self.swarm.view.facts.cluster
 
-    @property
-    def limit(self) -> str:
-        """The option, after a space, that keeps a printed playbook without a plan from the run's other swarms."""
+    def limited(self, command: str) -> str:
+        """Limit the command of a playbook that acts without a plan to this swarm, if the run has others."""
         others = {info.cluster_id for info in self.play.infos.values()} - {"", self.swarm.cluster_id}
-        return f" --limit {shlex.quote(','.join(self.swarm.infos))}" if others else ""
+        return limited_to(self.swarm.infos, command) if others else command
 
     @functools.cached_property
     def state_directories(self) -> dict[str, StateDirectoryInfo]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.moment import is_past
 from ...framework.planning.accepted_findings import AcceptedFindings
@@ -52,7 +53,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups, play.now))
     except Refused as error:
         if health.host:  # without a manager to query, the finding quorum_lost reports the cause
-            what = f"could not {error.attempted}: {error.cause}"
+            what = say.text(t"could not {error.attempted}: {error.cause}")
             findings.append(Finding("data_unchecked", "error", what, remedy=error.remedy or "Run again"))
     names = ((member.host, member.hostname, member.node_id) for member in health.members)
     accepted = AcceptedFindings(play.shared.swarm_accepted_findings, names)

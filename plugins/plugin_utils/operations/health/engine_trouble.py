@@ -47,9 +47,8 @@ def _is_suspect(info: HostInfo) -> bool:
 
 def described_state(info: HostInfo) -> str:
     """Return a host's state as a phrase, with Docker's message unless a finding of its own quotes that."""
-    return (
-        f'{info.why}: "{info.facts.engine_error}"' if info.state == "pending" and info.facts.engine_error else info.why
-    )
+    error = info.facts.engine_error
+    return say.text(t'{info.why}: "{say.quoted(error)}"') if info.state == "pending" and error else info.why
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,7 +72,7 @@ class Troubles:
             return ""
         diagnosis = self._diagnosis(host)
         messages = [problem.message for problem in self._start_problems(host)]
-        return "; ".join(filter(None, [*messages, diagnosis.start_hazard if diagnosis else ""]))
+        return say.join("; ", filter(None, [*messages, diagnosis.start_hazard if diagnosis else ""]))
 
     def to_fix(self, host: str) -> Finding | None:
         """Return the finding about a host's engine that must be fixed before any other remedy can work."""
@@ -91,7 +90,7 @@ class Troubles:
         problems = self._start_problems(host)
         message = info.facts.engine_error
         is_quoted = not message or any(message in problem.message for problem in problems)
-        state = info.why if is_quoted else f'{info.why}, and Docker says "{message}"'
+        state = info.why if is_quoted else say.text(t'{info.why}, and Docker says "{say.quoted(message)}"')
         if diagnosis and diagnosis.start_hazard:
             yield Finding(
                 "start_would_lose_data", "error", diagnosis.start_hazard, host, remedy=self._keep_from_starting(host)
@@ -101,13 +100,12 @@ class Troubles:
             by_remedy.setdefault(problem.remedy, []).append(problem.message)
         for remedy, messages in by_remedy.items():
             has_failed = message or info.state in ("error", "inactive")
-            what = f"{state}. Cause" if has_failed else "its engine would fail at the next start"
-            yield Finding(
-                CANNOT_START, "error", say.text(t"{what}: {'; '.join(messages)}{self._gap(host)}"), host, remedy=remedy
-            )
+            what = say.text(t"{state}. Cause") if has_failed else "its engine would fail at the next start"
+            what += ": " + say.join("; ", messages) + self._gap(host)
+            yield Finding(CANNOT_START, "error", what, host, remedy=remedy)
         is_reported = info.state == "error" or (message and info.state in ("daemon_down", "unsettled"))
         if not problems and (is_reported or (diagnosis and diagnosis.damage and info.state == "inactive")):
-            what = f"{state}. No damage was found on disk{self._gap(host)}"
+            what = say.text(t"{state}. No damage was found on disk{self._gap(host)}")
             yield Finding(FAILED, "error", what, host, remedy=self._remedy_without_damage(host))
 
     def _other_data_root(self, host: str) -> Findings:
@@ -129,7 +127,7 @@ class Troubles:
         return remedy_for(host, self.infos, self.diagnoses, stored_archives(self.play))
 
     def _start_problems(self, host: str) -> list[StartProblem]:
-        """Why the engine of a host would not start.
+        """Return why the engine of a host would not start.
 
         A diagnosis replaces what swarm_info found in the state directory: it sees more, and knows the remedy.
         """
@@ -144,7 +142,7 @@ class Troubles:
         if has_wrong_clock(self.play, diagnosis) and any(defect.kind == "certificate" for defect in damage):
             remedy = clock_remedy(host)
         elif of_host:
-            remedy = f"After the other remedy for {host}, run: {REPAIR}"
+            remedy = say.text(t"After the other remedy for {host}, run: {REPAIR}")
         else:
             remedy = self._repair_remedy(host)
         return [*of_host, *(StartProblem(defect.kind, defect.message, remedy) for defect in damage)]
@@ -167,7 +165,7 @@ class Troubles:
                 )
             return remedy
         state = "started" if info.state == "daemon_down" else "restarted"
-        return say.text(t"Remove the cause, then run: {say.module(host, 'swarm_engine', f'state={state}')}")
+        return say.text(t"Remove the cause, then run: {say.module(host, 'swarm_engine', say.text(t'state={state}'))}")
 
     def _keep_from_starting(self, host: str) -> str:
         remedy = f"Do not start or restart Docker, and do not reboot the host, until {CANNOT_START} is fixed"

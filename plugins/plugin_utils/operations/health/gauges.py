@@ -47,7 +47,7 @@ def _swarm_samples(swarm: SwarmHealthStats, now: float) -> t.Iterator[Sample]:
 
 
 def _archive_samples(swarm: SwarmHealthStats, data: DataHealth | None) -> t.Iterator[Sample]:
-    """The metrics of the newest archive. A recovery point records when its archive was made, but not its size."""
+    """Return the metrics of the newest archive. A recovery point records when its archive was made, but not its size."""
     in_file = swarm.newest_archive.created if swarm.newest_archive else ""
     if created := max(in_file, created_of(data.archive_point) if data else ""):
         yield "newest_archive_timestamp_seconds", {}, moment(created)

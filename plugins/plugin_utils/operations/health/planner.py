@@ -15,7 +15,7 @@ import typing as t
 
 from ....module_utils import say
 from ....module_utils.errors import Refused
-from ....module_utils.message import Severity, severity_of
+from ....module_utils.message import Kind, Message, Severity, severity_of
 from ....module_utils.results.backup_info import ArchiveInfo, BackupInfo
 from ....module_utils.results.repair import RepairResult
 from ....module_utils.results.unlock_key import UnlockKeyResult
@@ -42,6 +42,7 @@ from ...swarm.repair.choice import swarm_of
 from .archives import listed_archives
 from .assessment import assess
 from .checks.network import check_ports
+from .commands import rejoin_command
 from .context import Context, EscrowCheck
 from .data_assessment import assess_data
 from .engine_trouble import Troubles, hosts_to_diagnose
@@ -122,7 +123,7 @@ def plan(play: Play) -> QueryPlan:
         key_hosts = [swarm.host] if swarm.host else []
         if reasons:
             responsive = {host: info for host, info in swarm.infos.items() if not info.is_silent}
-            queries.lines.append(f"swarm {swarm.cluster_id} will be queried again: {'; '.join(reasons)}")
+            queries.lines.append(say.swarm(swarm.cluster_id) + " will be queried again: " + say.join("; ", reasons))
             queries.again += responsive
             queries.awaited += [info.node_id for info in responsive.values() if info.state in ("manager", *LEADERLESS)]
             key_hosts = list(responsive)
@@ -216,7 +217,7 @@ def repositories(play: Play) -> RepositoriesPlan:
         try:
             site = play.adopt_settings(hosts, must_agree=False).shared
         except Refused as error:
-            decided.left_out.append(f"swarm {swarm.cluster_id}: {error}")
+            decided.left_out.append(say.text(t"{say.swarm_label(swarm.cluster_id)}{error}"))
             continue
         if hosts and site.swarm_data_repository:
             reader = next((host for host in readers if readers[host] == site), swarm.host or hosts[0])
@@ -363,9 +364,9 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
     for swarm in result.swarms:
         fatal = _fatal(play, hosts_in(swarm))
         # The summary callback moves the problems to the end, away from the heading of their swarm.
-        where = f"swarm {swarm.cluster_id}: " if len(result.swarms) > 1 else ""
+        where = say.swarm_label(swarm.cluster_id) if len(result.swarms) > 1 else ""
         has_details = swarm.restore_window or swarm.data
-        lines.append(with_brief(swarm.summary, *([f"swarm {swarm.cluster_id}:"] if where and has_details else [])))
+        lines.append(with_brief(swarm.summary, *([where.rstrip()] if where and has_details else [])))
         if swarm.restore_window:
             lines.append(with_brief(f"  {swarm.restore_window}", swarm.restore_window))
         if swarm.data:
@@ -376,9 +377,8 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
         findings = _as_printed(swarm)
         dormant = [finding for finding in findings if _is_dormant(finding, result.others)]
         current = [finding for finding in findings if finding not in dormant]
-        for line in _finding_lines(current, fatal):
-            severity, finding_text = line.split(" ", 1)
-            lines.append(with_brief(say.prefixed("  ", line), f"{severity} {where}{finding_text}"))
+        for line, brief in zip(_finding_lines(current, fatal), _finding_lines(current, fatal, where), strict=True):
+            lines.append(with_brief(say.prefixed("  ", line), brief))
         lines += [detail(say.prefixed("  ", line)) for line in _finding_lines(dormant, fatal)]
     lines += [say.with_severity(t"ERROR {error}", Severity.ERROR) for error in _inventory_errors(result)]
     lines += [_stray_line(other, result.swarms, managers) for other in result.others if not other.problem]
@@ -388,7 +388,9 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
 def _as_printed(swarm: SwarmHealth) -> list[Finding]:
     """Return the findings without IDs as their objects. Only a node that shares its host name keeps its ID."""
     hostnames = collections.Counter(node.hostname for node in swarm.nodes)
-    names = {node.name: node.hostname for node in swarm.nodes if node.hostname and hostnames[node.hostname] == 1}
+    names = {
+        node.name: say.node(node.hostname) for node in swarm.nodes if node.hostname and hostnames[node.hostname] == 1
+    }
     names[swarm.cluster_id] = ""
     return [
         dataclasses.replace(finding, object=names.get(finding.object, finding.object)) for finding in swarm.findings
@@ -396,7 +398,7 @@ def _as_printed(swarm: SwarmHealth) -> list[Finding]:
 
 
 def _is_dormant(finding: Finding, others: t.Iterable[StrayHost]) -> bool:
-    """Whether a finding is the defect that needs a host outside the swarm, and there is no such host."""
+    """Whether a finding is left_but_locked although no host has left the swarm, so that the defect cannot occur."""
     return finding.id == "left_but_locked" and all(other.state != "inactive" for other in others)
 
 
@@ -410,7 +412,7 @@ def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.C
     elif all(swarm.host for swarm in swarms):
         remedy = say.text(
             t"Run quorate.swarm.restore if it has lost its own swarm. To see the plan that joins it to a running one: "
-            t"ansible-playbook quorate.swarm.rejoin_manager {say.options({'rejoin_manager_host': other.host})}"
+            t"{rejoin_command(other.host)}"
         )
     else:
         remedy = "If it was a manager, its vote is lost, and it cannot join before quorum_lost is fixed"
@@ -420,18 +422,18 @@ def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.C
     )
 
 
-def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str]) -> list[str]:
-    """Format the findings.
+def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str], label: str = "") -> list[str]:
+    """Format the findings, each with the label of their swarm after its severity.
 
     A finding that fails the run keeps its own line, which the error refers to. Others share one if they are alike.
     """
     lines = [
-        say.with_severity(t"{finding.severity.upper()} {_describe(finding)}", Severity(finding.severity))
+        say.with_severity(t"{finding.severity.upper()} {label}{_describe(finding)}", Severity(finding.severity))
         for finding in findings
         if _fails_run(finding, fatal)
     ]
     notices = (
-        Notice(Severity(finding.severity), finding.id, finding.object, finding.what, say.text(t"{finding.remedy}."))
+        Notice(Severity(finding.severity), label + finding.id, finding.object, finding.what, finding.remedy + ".")
         for finding in findings
         if not _fails_run(finding, fatal)
     )
@@ -448,7 +450,7 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
     for swarm in result.swarms:
         fatal = _fatal(play, hosts_in(swarm))
         failures += [
-            say.text(t"swarm {swarm.cluster_id}: {_describe(finding)}")
+            say.swarm_label(swarm.cluster_id) + _describe(finding)
             for finding in _as_printed(swarm)
             if _fails_run(finding, fatal)
         ]
@@ -459,7 +461,8 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
 
 
 def _describe(finding: Finding) -> str:
-    return say.text(t"{heading(finding.id, finding.object)}: {finding.what}. {finding.remedy}.")
+    """Word a finding. As the reason of a failure, it is not printed again after the report."""
+    return Message.of(Kind.REASON, heading(finding.id, finding.object), ": ", finding.what, ". ", finding.remedy, ".")
 
 
 def _inventory_errors(result: HealthResult) -> list[str]:
@@ -496,7 +499,7 @@ def remedy(play: Play) -> RemedyPlan:
                     "To see its plan, limit a run to its hosts",
                 )
         except Refused as error:
-            repairs.left_out.append(f"swarm {swarm.cluster_id}: {error}")
+            repairs.left_out.append(say.text(t"{say.swarm_label(swarm.cluster_id)}{error}"))
             continue
         repairs.lines += lines
         repairs.left_out += [line for line in lines if severity_of(line) is Severity.ERROR]
@@ -504,7 +507,7 @@ def remedy(play: Play) -> RemedyPlan:
             names.setdefault(wanted, []).extend(repaired)
         if steps and not play.check:
             repairs.steps[swarm.host] = steps
-    repairs.intent = " ".join(f"{', '.join(names[kind])} will be {PAST_TENSE[kind]}." for kind in names)
+    repairs.intent = say.join(" ", (say.join(", ", names[kind]) + f" will be {PAST_TENSE[kind]}." for kind in names))
     return repairs
 
 
@@ -526,7 +529,7 @@ add_application_check(PLANNER, expected_applications, required=["__health_info"]
 
 
 def _broken_by_remedy(play: Play) -> list[str]:
-    """The repairs that were refused, and the failures of the check that follows the others."""
+    """Return the refused repairs, and the failures of the application check after the repairs."""
     if play.options_for(HealthOptions).remedy == "none":  # any results are those of an earlier run in this play
         return []
     repairs = play.outcome("remedy", RemedyPlan).value or RemedyPlan()

@@ -30,13 +30,14 @@ from .options import HealthOptions
 PAST_TENSE = {"restart": "restarted", "reboot": "rebooted", "replace": "replaced"}
 _DEFAULT_TIMEOUT = 180
 _POLL_SECONDS = 5
-_WITHOUT_KEY = (
-    "it would come back locked, and no escrow was seen to have the current unlock key. "
-    f"Set swarm_escrow_file if there is none, and store the key: {STORE_KEY}"
+_WITHOUT_KEY = say.text(
+    t"it would come back locked, and no escrow was seen to have the current unlock key. "
+    t"Set swarm_escrow_file if there is none, and store the key: {STORE_KEY}"
 )
-_SILENT_MANAGER = (
-    "its host does not answer. To reboot the host with health_reboot_command, add -e health_remedy=reboot. "
-    "To promote a worker in its place, add -e health_remedy=replace"
+_SILENT_MANAGER = say.text(
+    t"its host does not answer. To reboot the host with health_reboot_command, add "
+    t"{say.options({'health_remedy': 'reboot'})}. To promote a worker in its place, add "
+    t"{say.options({'health_remedy': 'replace'})}"
 )
 
 
@@ -83,7 +84,7 @@ def plan_repairs(
     requested = [member for member in swarm.members if member.host in named and member not in broken]
     for member in [*broken, *requested]:
         if member in requested and member.is_manager and swarm.autolock and not has_key:
-            lines.append(say.failed(f"{member.name} will not be restarted: {_WITHOUT_KEY}"))
+            lines.append(say.failed(t"{member.name} will not be restarted: {_WITHOUT_KEY}"))
             continue
         replacement = ""
         if remedy == "replace":
@@ -93,29 +94,34 @@ def plan_repairs(
             actions.insert(0, (worker, "restart"))
         reasons = (_obstacle(swarm, troubles, workloads, node, action, replacement) for node, action in actions)
         if problem := next(filter(None, reasons), ""):
-            subject = f" by {worker.name}, which needs a restart" if worker else ""
+            subject = say.text(t" by {worker.name}, which needs a restart") if worker else ""
             lines.append(say.text(t"{member.name} will not be {PAST_TENSE[remedy]}{subject}: {problem}"))
             continue
         if remedy == "replace" and (services := ", ".join(services_with_data_on(seen, member.node_id))):
             if not workloads.policy.allow_empty:
                 lines.append(
-                    f"{member.name} will not be replaced: it has the current data of {services}. Bring it back, or restore "
-                    "that data with quorate.swarm.restore_data. To give the data up, add -e swarm_allow_empty_volumes=true"
+                    say.text(
+                        t"{member.name} will not be replaced: it has the current data of {services}. Bring it back, or restore "
+                        t"that data with quorate.swarm.restore_data. To give the data up, add "
+                        t"{say.options({'swarm_allow_empty_volumes': 'true'})}"
+                    )
                 )
                 continue
-            lines.append(f"{member.name} has the current data of {services}, which will be given up")
+            lines.append(say.text(t"{member.name} has the current data of {services}, which will be given up"))
         if member in requested:
-            lines.append(f"The engine of {member.name} will restart, and so will its containers")
+            lines.append(say.text(t"The engine of {member.name} will restart, and so will its containers"))
         if worker:
             lines.append(
-                f"The engine of {worker.name} will restart before its promotion: it joined through a lost manager"
+                say.text(
+                    t"The engine of {worker.name} will restart before its promotion: it joined through a lost manager"
+                )
             )
         for node, action in actions:
             lines += _impact(workloads, node, action).lines()
             step = _step(play, swarm, workloads, node, action, actor=actor, replacement=replacement)
             steps.append(_as_requested(step, swarm) if node in requested else step)
         if _is_needed_for_quorum(swarm, member):
-            lines.append(f"The swarm will have no quorum while {member.name} restarts")
+            lines.append(say.text(t"The swarm will have no quorum while {member.name} restarts"))
     return steps, lines
 
 
@@ -130,13 +136,13 @@ def hosts_to_restart(play: Play, troubles: Troubles) -> list[str]:
 
 
 def _as_requested(step: RepairStep, swarm: SwarmSummary) -> RepairStep:
-    """Mark the restart of a working node. With fewer than three managers, every restart interrupts the quorum."""
+    """Mark a step as the requested restart of a working node. With fewer than three managers, every restart interrupts the quorum."""
     has_spare_manager = swarm.quorum is not None and swarm.quorum.managers > 2
     return dataclasses.replace(step, is_requested=True, guards_quorum=step.awaits_manager and has_spare_manager)
 
 
 def _with_lost_join_address(swarm: SwarmHealth, troubles: Troubles, node_id: str) -> NodeHealth | None:
-    """Return this worker if its promotion could fail until its engine restarts (docs/development/swarm_behaviour.md, Members)."""
+    """Return a worker if it joined through a lost manager, and so needs a restart before its promotion (docs/development/swarm_behaviour.md, Members)."""
     worker = next(
         (member for member in swarm.members if member.node_id == node_id and member.host in troubles.infos), None
     )
@@ -156,9 +162,9 @@ def _obstacle(
     if problem := reason_to_skip(swarm, member, troubles.obstacle(member.host), remedy, replacement):
         return problem
     impact = _impact(workloads, member, remedy)
-    attempted = f"{remedy} {member.name}"
+    attempted = say.text(t"{remedy} {member.name}")
     refusal = impact.refusal(attempted, prefix=SITE_PREFIX) or impact.loss_refusal(attempted, prefix=SITE_PREFIX)
-    return f"{refusal.cause}. {refusal.remedy}" if refusal else ""
+    return say.text(t"{refusal.cause}. {refusal.remedy}") if refusal else ""
 
 
 def _step(
@@ -219,13 +225,13 @@ def reason_to_skip(swarm: SwarmSummary, member: NodeHealth, obstacle: str, remed
         if finding.id == "stale_manager" and member.node_id in finding.object:
             return say.text(t"its entry is stale. {finding.remedy}")
     if member.state == "locked":
-        return f"it is locked, and a restart does not unlock it. Unlock it: {UNLOCK}"
+        return say.text(t"it is locked, and a restart does not unlock it. Unlock it: {UNLOCK}")
     if remedy == "replace":
         return "" if replacement else "there is no ready worker to promote"
     if not member.host:
         return "it is not a host of this play"
     if obstacle:
-        return f"its engine would not start: {obstacle}"
+        return say.text(t"its engine would not start: {obstacle}")
     if _is_needed_for_quorum(swarm, member) and swarm.quorum and swarm.quorum.managers > 2:
         return "the swarm would lose its quorum: run again when the other managers are reachable"
     if remedy == "restart" and member.is_silent:

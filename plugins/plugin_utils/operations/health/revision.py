@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils import say
 from ....module_utils.engine.services.task_errors import MISSING_IMAGE
+from ....module_utils.message import Kind, kind_of, walk
 from ...stores.points.point.manifest import Point, created_of
 from ...stores.points.restore.moved_tags import MovedTags
 from ...stores.points.sources.services import Service
@@ -21,7 +22,7 @@ from .checks.backups import check_age
 
 
 def counting_archive_of(point_id: str, health: SwarmHealth, *, limit: float, now: float) -> Findings:
-    """The findings of a swarm, given that this recovery point has an archive. The limit is health_backup_hours."""
+    """Yield the findings of a swarm, revised for the archive in this recovery point. The limit is health_backup_hours."""
     created = created_of(point_id)
     if created <= (health.newest_archive.created if health.newest_archive else ""):
         yield from health.findings
@@ -37,14 +38,13 @@ def counting_archive_of(point_id: str, health: SwarmHealth, *, limit: float, now
 def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest: Point) -> Finding:
     """If a service lacks an image that `latest` can restore, start the remedy with that."""
     name = finding.object
-    if name not in services or not re.search(MISSING_IMAGE, finding.what):
+    errors_of_docker = (part for part in walk(finding.what) if kind_of(part) is Kind.QUOTED)
+    if name not in services or not any(re.search(MISSING_IMAGE, error) for error in errors_of_docker):
         return finding
     reference = services[name].facts.image
     for image in latest.images_of.get(name, ()):
         if image.matches(reference) and not image.limitation:
-            command = say.text(
-                t"ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': f'image/{name}'})}"
-            )
+            command = say.playbook("restore_data", {"restore_data": say.text(t"image/{name}")})
             remedy = say.text(
                 t"A recovery point has this image. To restore it and no data: {command}. Otherwise: {finding.remedy}"
             )

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.quorum import majority
 from ...framework.planning.host_info import HostInfo
@@ -28,11 +29,15 @@ def disagreements(swarm: Swarm) -> list[str]:
     reasons = []
     for host, info in sorted(swarm.infos.items()):
         if info.state == "manager" and _leader_and_reachable(info) != (leader, reachable):
-            reasons.append(f"{host} disagrees about the leader or the reachable managers with {swarm.view.hostname}")
+            reasons.append(
+                say.text(
+                    t"{host} disagrees about the leader or the reachable managers with {say.node(swarm.view.hostname)}"
+                )
+            )
         elif info.state == "manager" and info.node_id not in reachable:
             reasons.append(f"{host} answers as a manager, but is listed as unreachable")
         elif info.state in LEADERLESS and info.node_id in reachable:
-            reasons.append(f"{host}: {info.why}, but it is listed as reachable")
+            reasons.append(say.text(t"{host}: {info.why}, but it is listed as reachable"))
     return reasons
 
 
@@ -46,9 +51,9 @@ def _transient_node_states(nodes: t.Sequence[Node]) -> list[str]:
     Nodes are in state unknown after every leader change, and down just after a start.
     """
     unknown = [node.hostname or node.id for node in nodes if node.state == "unknown"]
-    reasons = [f"the state of {', '.join(unknown)} is not known"] if unknown else []
+    reasons = [say.text(t"the state of {say.nodes(unknown)} is not known")] if unknown else []
     down = [node for node in nodes if node.state == "down" and node.is_reachable]
-    return [*reasons, *(f"{node.hostname or node.id} is reachable, but down" for node in down)]
+    return [*reasons, *(say.text(t"{say.node(node.hostname or node.id)} is reachable, but down") for node in down)]
 
 
 def _pending_election(swarm: Swarm) -> list[str]:
@@ -60,5 +65,5 @@ def _pending_election(swarm: Swarm) -> list[str]:
     managers = max((len(info.known_managers) for info in running.values()), default=0)
     is_undecided = any(info.state != "quorum_lost" for info in running.values())
     if is_undecided or len(running) >= majority(managers):
-        return [f"{host}: {info.why}" for host, info in running.items()]
+        return [say.text(t"{host}: {info.why}") for host, info in running.items()]
     return []

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sentences with which health and report end."""
+"""The verdict at the end of health and report."""
 
 from __future__ import annotations
 
 import collections
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.listing import abridged, counted
 from ...swarm.health.result import HealthResult, SwarmHealth
 from .repair import RepairStep
@@ -17,14 +18,13 @@ def verdict_of(result: HealthResult, repairs: t.Sequence[RepairStep], unfinished
     """Return a line for each swarm, and one for the hosts with an error that belong to none."""
     lines = []
     for swarm in result.swarms:
-        lines.append(
-            " ".join([*_repaired(swarm, repairs), f"Swarm {swarm.cluster_id} {_state(swarm)}. {_quorum(swarm)}."])
-        )
+        state = say.capitalized(say.text(t"{say.swarm(swarm.cluster_id)} {_state(swarm)}. {_quorum(swarm)}."))
+        lines.append(say.join(" ", [*_repaired(swarm, repairs), state]))
     if not lines:
         return ["No swarm was found."]
     if unfinished:
-        names = ", ".join(step.name for step in unfinished)
-        lines.append(f"The repair of {names} has NOT finished. This result is from before it.")
+        names = say.join(", ", (step.name for step in unfinished))
+        lines.append(say.text(t"The repair of {names} has NOT finished. This result is from before it."))
     if hosts := [other.host for other in result.others if other.problem]:
         lines.append(f"{counted(len(hosts), 'other host')} failed the check: {abridged(hosts)}.")
     return lines
@@ -36,9 +36,9 @@ def _repaired(swarm: SwarmHealth, repairs: t.Iterable[RepairStep]) -> t.Iterator
     listed = {node.id for node in swarm.nodes}
     for step in repairs:
         if step.replaces and step.replacement in listed and step.node_id not in listed:
-            yield f"{step.name} was replaced."
+            yield say.text(t"{step.name} was replaced.")
         elif not step.replaces and step.node_id in ready:
-            yield f"{step.name} is running again."
+            yield say.text(t"{step.name} is running again.")
 
 
 def _state(swarm: SwarmHealth) -> str:

@@ -5,21 +5,26 @@
 
 from __future__ import annotations
 
+from ....module_utils import say
 from ....module_utils.listing import counted
 from ...framework.planning.lines import condensed
 from ...swarm.health.result import DataHealth, VolumeHealth
 
 
 def volume_lines(data: DataHealth) -> list[str]:
-    """The brief form only counts, because the findings name each volume that needs attention."""
-    return condensed([f"  {_line(data, volume)}" for volume in data.volumes], f"Data (-v lists it): {_counts(data)}")
+    """Return a line for each volume. Without -v they are only counted, because the findings name those with a problem."""
+    return condensed(
+        [say.text(t"  {_line(data, volume)}") for volume in data.volumes], f"Data (-v lists it): {_counts(data)}"
+    )
 
 
 def _line(data: DataHealth, volume: VolumeHealth) -> str:
     if volume.skipped and not volume.backup:
-        return f"{volume}: no backup ({volume.skipped})"
-    line = f"{volume}: last backup {data.backup_text(volume)}, last verification {data.verification_text(volume)}"
-    return f"{line}; no longer backed up ({volume.skipped})" if volume.skipped else line
+        return say.text(t"{volume}: no backup ({volume.skipped})")
+    line = say.text(
+        t"{volume}: last backup {data.backup_text(volume)}, last verification {data.verification_text(volume)}"
+    )
+    return say.text(t"{line}; no longer backed up ({volume.skipped})") if volume.skipped else line
 
 
 def _counts(data: DataHealth) -> str:

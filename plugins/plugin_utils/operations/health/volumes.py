@@ -38,23 +38,23 @@ class _Candidates:
                 self._records_by_name[name].add(position)
 
     def _names(self, source: str, node_id: str) -> set[str]:
-        """The names that data can have today. A name may contain the ID of its node, which a restore has changed."""
+        """Return the names that data can have today. A name may contain the ID of its node, which a restore has changed."""
         successors = self._node_ids if node_id in source else ()
         return {source, *(source.replace(node_id, successor) for successor in successors)}
 
     def copies(self, item: DataItem) -> list[tuple[Point, Copy]]:
-        """The copies with the name or the lineage of an item, in the order of their points."""
+        """Return the copies with the name or the lineage of an item, in the order of their points."""
         of_lineage = self._copies_by_lineage[item.lineage.id] if item.lineage else set()
         return [self._copies[position] for position in sorted(self._copies_by_name[item.data.source] | of_lineage)]
 
     def verifications(self, names: t.Iterable[str]) -> list[Verified]:
-        """The verifications of data with one of these names, in the order of the record."""
+        """Return the verifications of data with one of these names, in the order of the record."""
         positions = {position for name in names for position in self._records_by_name[name]}
         return [self.backups.verified[position] for position in sorted(positions)]
 
 
 def volumes_of(selection: DataSelection, backups: SwarmBackups, now: float) -> list[VolumeHealth]:
-    """The backup state of all volumes and bind mounts, except unused anonymous volumes."""
+    """Return the backup state of all volumes and bind mounts, except unused anonymous volumes."""
     items = [item for item in selection.swarm.items if item.obstacle != ANONYMOUS or item.containers]
     candidates = _Candidates(backups, {item.node.id for item in items})
     return [_volume_health(selection, item, candidates, now) for item in items]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which members of the quorum really vote. The hosts' own answers show more than the node list."""
+"""Determine which members of the quorum really vote. The hosts' own answers show more than the node list."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .context import Context
 
 
 def observed_quorum(context: Context) -> quorum.QuorumHealth | None:
-    """The quorum, whose `can_lose` relies only on managers that work and reach each other. None without a leader."""
+    """Return the quorum, whose `can_lose` relies only on managers that work and reach each other. None without a leader."""
     if context.swarm.view.quorum is None:
         return None
     separated = _separated_managers(context)
@@ -30,7 +30,7 @@ def observed_quorum(context: Context) -> quorum.QuorumHealth | None:
 
 
 def _separated_managers(context: Context) -> set[str]:
-    """Names of reachable managers without which the others can all connect to each other."""
+    """Name the reachable managers that blocked ports cut off. Without them, all others can connect to each other."""
     names = {context.name_of(node) for node in quorum.reachable_of(context.nodes)}
     links = [(link.source.name, link.target.name) for link in blocked_links(context) if link.purpose == CLUSTER]
     separated: set[str] = set()
@@ -41,7 +41,7 @@ def _separated_managers(context: Context) -> set[str]:
 
 
 def stale_members(context: Context) -> dict[str, Node]:
-    """By the ID of each member that no host uses, the manager that has provably taken its raft address."""
+    """Map the ID of each stale member of the quorum to the manager that has provably taken its raft address."""
     in_use = {info.node_id for info in context.swarm.infos.values()}
     found = {}
     for node in quorum.managers_of(context.nodes):

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import json
-import shlex
 import typing as t
 
 from ....module_utils import say
@@ -23,13 +22,14 @@ from ...framework.planning.lines import detail, with_brief
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import NO_ANSWER, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
-from ...framework.planning.swarms import describe_states, strays, swarms_of
+from ...framework.planning.swarms import describe_states, limited_to, strays, swarms_of
 from ...swarm.nodes.wording import counted_were
 from .options import HistoryOptions
 
 PLANNER = Planner(subject=EACH_SWARM)
 _ATTEMPTED = "read the history"
 _ANY_SWARM = "any"
+_FROM_ARCHIVE = say.options({"swarm_archive": "ARCHIVE"})
 _ACTIONS = {"create": "created", "update": "changed", "remove": "REMOVED"}
 _RECREATABLE = ("configs", "networks", "secrets", "services")
 _MAX_VALUE_LENGTH = 60
@@ -73,14 +73,14 @@ def plan(play: Play) -> HistoryPlan:
         decided.swarms.update(part.swarms)
         decided.unread += part.unread
     if not decided.steps:
-        cause = f"no manager can read its log ({describe_states(play.infos)})"
-        raise Refused(_ATTEMPTED, cause, "To read a backup instead, add -e swarm_archive=ARCHIVE")
+        cause = say.text(t"no manager can read its log ({describe_states(play.infos)})")
+        raise Refused(_ATTEMPTED, cause, t"To read a backup instead, add {_FROM_ARCHIVE}")
     return decided
 
 
 def _choose_archive_reader(infos: HostInfos, archive_host: str | None, responding: list[str]) -> HistoryPlan:
     if not responding:
-        raise Refused(_ATTEMPTED, f"no host can read the archive ({describe_states(infos)})")
+        raise Refused(_ATTEMPTED, t"no host can read the archive ({describe_states(infos)})")
     reader = archive_host if archive_host in responding else responding[0]
     cluster_ids = [swarm.cluster_id for swarm in swarms_of(infos)]
     return HistoryPlan(steps={reader: _ANY_SWARM}, swarms={reader: cluster_ids}, unread=[])
@@ -96,7 +96,9 @@ def _choose_log_readers(infos: HostInfos, responding: list[str]) -> HistoryPlan:
             decided.swarms[reader] = [swarm.cluster_id]
         else:
             decided.unread.append(
-                f"swarm {swarm.cluster_id}: no host can read its log ({describe_states(swarm.infos)})"
+                say.text(
+                    t"{say.swarm_label(swarm.cluster_id)}no host can read its log ({describe_states(swarm.infos)})"
+                )
             )
     return decided
 
@@ -114,15 +116,16 @@ def report(play: Play) -> HistoryReport:
         own = play.for_hosts(members.get(host, [host]), actor=host)
         log = play.outcomes("log", HistoryResult).get(host, Outcome(HistoryResult, NO_ANSWER))
         fetched = play.outcome("archive_taken", FetchedArchive, host)
-        source = _archive_name(own.shared.swarm_archive, fetched) if cluster_id == _ANY_SWARM else f"swarm {cluster_id}"
+        source = _archive_name(own.shared.swarm_archive, fetched) if cluster_id == _ANY_SWARM else say.swarm(cluster_id)
+        label = source + " on " if cluster_id == _ANY_SWARM else say.swarm_label(cluster_id, " on ")
         if fetched.failed:
-            result.failures.append(f"{source} on {host}: FAILED: the archive could not be fetched, see above")
+            result.failures.append(say.text(t"{label}{host}: FAILED: the archive could not be fetched, see above"))
         elif log.value is None:
-            result.failures.append(say.text(t"{source} on {host}: FAILED: {log.cause}"))
+            result.failures.append(say.text(t"{label}{host}: FAILED: {log.cause}"))
         else:
             result.lines += _section(own, host, source, log.value)
             kind = "difference" if own.options_for(HistoryOptions).compared_with else "change"
-            result.verdict.append(f"{counted_were(len(log.value.events), kind)} listed for {source}.")
+            result.verdict.append(say.text(t"{counted_were(len(log.value.events), kind)} listed for {source}."))
             records = ({"source": source, **encode(event)} for event in log.value.events)
             if file := own.options_for(HistoryOptions).file:
                 result.files[file] = result.files.get(file, "") + "".join(
@@ -133,37 +136,37 @@ def report(play: Play) -> HistoryReport:
 
 
 def _section(play: Play, host: str, source: str, log: HistoryResult) -> list[str]:
-    """The heading, table and notes for one log."""
+    """Return the heading, table and notes for one log."""
     body = [*_table(log.events), *_unmatched(log)]
     compared_with = play.options_for(HistoryOptions).compared_with
     if not compared_with:
-        return [f"{source}, read on {host}:", *body, *_notes(log, _options_for_log(play, host))]
+        return [say.text(t"{source}, read on {host}:"), *body, *_notes(play, host, log)]
     baseline = _archive_name(compared_with, play.outcome("other_taken", FetchedArchive, host))
     if not log.events:
         body.append("There is no difference.")
-    return [f"{source}, compared with {baseline}, read on {host}:", *body]
+    return [say.text(t"{source}, compared with {baseline}, read on {host}:"), *body]
 
 
-def _options_for_log(play: Play, host: str) -> str:
-    """Return the options with which bring_back reads the same log as this host, after a space."""
+def _for_log(play: Play, host: str, command: str) -> str:
+    """Add the options with which a playbook reads the same log as this host."""
     site = play.shared
     if site.swarm_archive:
         given = {"swarm_archive": site.swarm_archive, "swarm_archive_on": site.swarm_archive_on}
-        return f" {say.options({name: value for name, value in given.items() if value})}"
+        return say.command(t"{command} {say.options({name: value for name, value in given.items() if value})}")
     swarms = swarms_of(play.infos)
     hosts = next((swarm.infos for swarm in swarms if host in swarm.infos), [host])
-    return f" --limit {shlex.quote(','.join(hosts))}" if len(swarms) > 1 else ""
+    return limited_to(hosts, command) if len(swarms) > 1 else command
 
 
 def _archive_name(given: str, fetched: Outcome[FetchedArchive]) -> str:
-    """The archive as the operator named it, with `latest` resolved."""
+    """Return the archive as the operator named it, with `latest` resolved."""
     if given.strip().lower() == "latest" and fetched.value:
-        return f"{fetched.value.name} of swarm {fetched.value.cluster_id}"
+        return say.text(t"{fetched.value.name} of {say.swarm(fetched.value.cluster_id)}")
     return given
 
 
 def _table(events: t.Sequence[HistoryEvent]) -> list[str]:
-    """A line for each event, and one for each further changed field."""
+    """Return a line for each event, and one for each further changed field."""
     if not events:
         return []
     rows: list[tuple[str, ...]] = [("time", "what", "kind", "name", "")]
@@ -177,19 +180,19 @@ def _table(events: t.Sequence[HistoryEvent]) -> list[str]:
 
 
 def _with_table_row(line: str, headings: t.Sequence[str], row: t.Sequence[str]) -> str:
-    """The summary callback prints the headings itself."""
+    """Attach its table row to a line. The headings need -v, because the summary callback prints its own."""
     if row is headings:
         return detail(line)
     return with_brief(line, {heading.upper() or "CHANGE": cell for heading, cell in zip(headings, row, strict=False)})
 
 
 def brief(event: HistoryEvent) -> list[str]:
-    """An event as one table row: time, action, object and changed fields."""
+    """Format an event as one table row: time, action, object and changed fields."""
     return [event.time, _ACTIONS[event.action], f"{event.kind[:-1]} {event.name}", "; ".join(_details(event))]
 
 
 def _details(event: HistoryEvent) -> list[str]:
-    """The changed fields of an update, or the time range of a removal."""
+    """Return the changed fields of an update, or the time range of a removal."""
     if event.action == "remove":
         if not event.time:
             return []
@@ -220,20 +223,25 @@ def _unmatched(log: HistoryResult) -> t.Iterator[str]:
         yield f"history_objects: {entry.name} matches nothing in this log. {suggestion(entry.nearest)}".strip()
 
 
-def _notes(log: HistoryResult, source: str) -> t.Iterator[str]:
-    """What the table omits, and how to undo the last removal. `source` has the options that select this log."""
+def _notes(play: Play, host: str, log: HistoryResult) -> t.Iterator[str]:
+    """Say what the table omits, and how to undo the last removal."""
     if not log.events:
         yield "No matching changes."
     if log.older:
-        yield f"{log.older} older changes are not shown. To list all, add -e history_newest=0"
+        yield say.text(
+            t"{log.older} older changes are not shown. To list all, add {say.options({'history_newest': '0'})}"
+        )
     yield (
-        f"The log covers {log.read_since} to {log.read_until} and does not record who made a change. "
-        "For earlier changes, add -e swarm_archive=ARCHIVE"
+        say.text(
+            t"The log covers {log.read_since} to {log.read_until} and does not record who made a change. "
+            t"For earlier changes, add {_FROM_ARCHIVE}"
+        )
     )
     removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
     if removals:
-        options = say.options({"bring_back": _last_removed(removals)})
-        yield say.text(t"To undo the last removal: ansible-playbook quorate.swarm.bring_back {options}{source}")
+        yield "To undo the last removal: " + _for_log(
+            play, host, say.playbook("bring_back", {"bring_back": _last_removed(removals)})
+        )
     if log.missing:
         yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
     if log.sealed:
@@ -241,7 +249,7 @@ def _notes(log: HistoryResult, source: str) -> t.Iterator[str]:
 
 
 def _last_removed(removals: t.Sequence[HistoryEvent]) -> str:
-    """The `KIND/NAME` of the last removed object, or of its stack if the previous removal belongs to it too."""
+    """Return the `KIND/NAME` of the last removed object, or of its stack if the previous removal belongs to it too."""
     last = removals[-1]
     if last.stack and len(removals) > 1 and removals[-2].stack == last.stack:
         return f"stack/{last.stack}"

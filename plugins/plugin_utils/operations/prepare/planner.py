@@ -74,7 +74,7 @@ def plan(play: Play) -> PreparePlan:
 
 
 def _programs_of_copies(site: SwarmOptions, managers: list[str]) -> t.Iterator[tuple[str, str]]:
-    """Pairs of a host and a program that it runs to make or fetch a copy. Any manager may hold the archive."""
+    """Yield each host with a program that it runs to make or fetch a copy. Any manager may hold the archive."""
     entries = [*site.swarm_copies, site.swarm_archive_restic]
     for copy in (parse_copy_entry(entry) for entry in entries if entry and isinstance(entry, dict)):
         if copy.get("recipients"):
@@ -85,7 +85,7 @@ def _programs_of_copies(site: SwarmOptions, managers: list[str]) -> t.Iterator[t
 
 
 def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[str, str]]:
-    """Pairs of a host and a program that it runs to back up or restore data. A task may move to any node."""
+    """Yield each host with a program that it runs to back up or restore data. A task may move to any node."""
     if not site.swarm_data_repository and not site.swarm_data_copies:
         return
     yield from ((host, "restic") for host in ("localhost", *nodes))
@@ -99,7 +99,7 @@ def _without_node_access(repository: t.Any) -> t.Any:
 
 
 def _shared_credentials(play: Play) -> t.Iterator[str]:
-    """Name the hosts whose own access to the storage is the same, so that each could delete the stores of the others."""
+    """Yield a to-do for hosts that share credentials for the storage, and so could delete each other's backups."""
     by_access = collections.defaultdict(list)
     for host in play.hosts:
         repository = play.for_host(host).shared.swarm_data_repository
@@ -123,8 +123,8 @@ def report(play: Play) -> Plan:
         result = outcome.read_as(RequirementsResult)
         route = play.outcome("routes", RouteResult, host)
         if result.changed:
-            found = f" (found: {'; '.join(result.problems)})" if result.problems else ""
-            decided.lines.append(f"{host}: {_changes(result, play.check)}{found}")
+            found = say.text(t" (found: {say.join('; ', result.problems)})") if result.problems else ""
+            decided.lines.append(say.text(t"{host}: {_changes(result, play.check)}{found}"))
         elif not outcome.cause and not route.cause:
             where = f" (libraries in {result.environment})" if result.environment else ""
             decided.lines.append(detail(f"{host}: all requirements are met{where}"))
@@ -149,9 +149,12 @@ def _add_reviews(play: Play, decided: Plan) -> None:
     steps = list(_shared_credentials(play))
     for outcome in play.outcomes("reviewed", SetupReview).values():
         review = outcome.read_as(SetupReview)
-        decided.verdict += [f"  {line}" for line in review.lines]
-        decided.failures += [f"A password may be unchanged: {failure}" for failure in review.failures]
-        steps += [*review.to_do, *([f"correct this, or backups will fail. {outcome.cause}"] if outcome.cause else [])]
+        decided.verdict += [say.text(t"  {line}") for line in review.lines]
+        decided.failures += [say.text(t"A password may be unchanged: {failure}") for failure in review.failures]
+        steps += [
+            *review.to_do,
+            *([say.text(t"correct this, or backups will fail. {outcome.cause}")] if outcome.cause else []),
+        ]
     decided.closing_warnings += map(to_do, dict.fromkeys(steps))
 
 
@@ -173,7 +176,7 @@ def _changes(result: RequirementsResult, check: bool) -> str:
 
 def _cause(outcome: Outcome[RequirementsResult]) -> str:
     crash = outcome.read_as(CrashOutput)
-    output = say.text(t"{outcome.message} {crash.module_stdout} {crash.module_stderr}")
+    output = f"{outcome.message} {crash.module_stdout} {crash.module_stderr}"
     if any(sign in output for sign in _OLD_PYTHON):
         return (
             "Python is too old. Install a newer one (Enterprise Linux 8: dnf install python3.11) and set "
@@ -181,4 +184,8 @@ def _cause(outcome: Outcome[RequirementsResult]) -> str:
         )
     last_words = f"{crash.module_stdout or ''}\n{crash.module_stderr or ''}".splitlines()
     denied = next((line.strip() for line in last_words if line.rstrip().endswith("Permission denied")), "")
-    return f"{denied}. Check the interpreter's permissions, and sudo's option noexec" if denied else outcome.cause
+    return (
+        say.text(t"{say.quoted(denied)}. Check the interpreter's permissions, and sudo's option noexec")
+        if denied
+        else outcome.cause
+    )

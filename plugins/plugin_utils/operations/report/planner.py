@@ -9,8 +9,9 @@ import collections
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import Refused
-from ....module_utils.listing import abridged, size_text
+from ....module_utils.listing import abridged, counted, size_text
 from ....module_utils.moment import age_text, moment, moment_text
 from ....module_utils.results.history import HistoryEvent, HistoryResult
 from ....module_utils.results.info import ServiceInfo
@@ -113,7 +114,9 @@ def _place(play: Play, hosts: t.Sequence[str]) -> tuple[str, str]:
     """Return the host and the directory of the page that shows these hosts."""
     options = play.for_hosts(hosts).options_for(ReportOptions)
     if not options.directory:
-        raise Refused("write the report", "report_directory is not set", "Add -e report_directory=DIRECTORY")
+        raise Refused(
+            "write the report", "report_directory is not set", "Add " + say.options({"report_directory": "DIRECTORY"})
+        )
     return options.host, options.directory
 
 
@@ -133,7 +136,7 @@ def _events(play: Play, swarm: SwarmHealth) -> list[HistoryEvent]:
 
 
 def _repositories(play: Play, swarm: SwarmHealth) -> list[RepositoryOverview]:
-    """The repository and then its copies, each with the points of this swarm."""
+    """Return the repository and then its copies, each with the points of this swarm."""
     readers = (play.outcome("health_repositories", RepositoriesPlan).value or RepositoriesPlan()).steps
     reader = next((host for host, cluster_ids in readers.items() if swarm.cluster_id in cluster_ids), "")
     listed = play.outcome("points", Overviews, reader).value or Overviews([])
@@ -184,7 +187,7 @@ def _swarm_card(play: Play, swarm: SwarmHealth) -> Card:
 
 def _overview(swarm: SwarmHealth) -> list[str]:
     autolock = {True: "on", False: "off", None: "unknown"}[swarm.autolock]
-    counts = [_count(len(swarm.nodes), "node"), _count(len(swarm.services), "service")]
+    counts = [counted(len(swarm.nodes), "node"), counted(len(swarm.services), "service")]
     degraded = sum(_is_degraded(swarm, service) for service in swarm.services)
     if degraded:
         counts.append(f"{degraded} with missing replicas")
@@ -244,8 +247,8 @@ def _readiness(readiness: Readiness, now: float) -> Section:
             outcome = cell(f"{_SIGNS[severity]} {service.outcome}", severity)
         age = age_text(now - moment(service.data_time)) if service.data_time else ""
         tested = f"{service.tested} {service.tested_time[:10]}".strip()
-        gaps = [f"{gap.problem}. {'Accepted' if gap.is_accepted else gap.remedy}." for gap in service.gaps]
-        rows.append([service.name, outcome, age, tested, ", ".join(service.dependencies), " ".join(gaps)])
+        gaps = [say.text(t"{gap.problem}. {'Accepted' if gap.is_accepted else gap.remedy}.") for gap in service.gaps]
+        rows.append([service.name, outcome, age, tested, ", ".join(service.dependencies), say.join(" ", gaps)])
     return section(
         "If all hosts were lost now", ("service", "outcome", "age of data", "last test", "depends on", "problems"), rows
     )
@@ -260,7 +263,7 @@ def _findings(swarm: SwarmHealth) -> Section:
 
 
 def _archives(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview]) -> t.Iterator[_ArchiveRow]:
-    """The archives in files and in recovery points.
+    """Return the archives in files and in recovery points.
 
     Among incomplete points, only the newest is known, from the health check.
     """
@@ -296,7 +299,7 @@ def _backups(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview], n
     columns = ("created", "age", "manager", "size", "archive", "problem")
     if not rows:
         return section("Backups", columns, rows, notes=["✕ no archive was found"])
-    notes = [f"and {_count(len(rows) - limit, 'older archive')}"] if len(rows) > limit else []
+    notes = [f"and {counted(len(rows) - limit, 'older archive')}"] if len(rows) > limit else []
     if swarm.restore_window:
         notes.append(swarm.restore_window)
     return section("Backups", columns, rows[:limit], timeline=timeline, notes=notes)
@@ -314,7 +317,7 @@ def _places(repositories: t.Sequence[RepositoryOverview]) -> Section:
             problems.append(f"It lacks recovery point {expected}.")
         if damaged := [point.id for point in repository.points if point.state == "damaged"]:
             problems.append(f"Damaged: {abridged(damaged)}.")
-        rows.append([repository.name, str(len(repository.points)), newest, problem_cell(" ".join(problems))])
+        rows.append([repository.name, str(len(repository.points)), newest, problem_cell(say.join(" ", problems))])
     notes = ["There is no secondary repository; see swarm_data_copies."] if len(rows) == 1 else []
     return section("Repository and copies", ("place", "recovery points", "newest", "problem"), rows, notes=notes)
 
@@ -399,17 +402,13 @@ def _is_degraded(swarm: SwarmHealth, service: ServiceInfo) -> bool:
     return not may_end and (service.running or 0) < (service.desired or 0)
 
 
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}{'s' * (number != 1)}"
-
-
 def _duration(seconds: float) -> str:
     """Format a duration in a unit that suits its length."""
     hours = seconds / 3600
     if hours < 1:
         return "less than an hour"
     if hours < 48:
-        return _count(int(hours), "hour")
+        return counted(int(hours), "hour")
     if hours < 730 * 24:
         return f"{int(hours / 24)} days"
     return f"{int(hours / 24 / 365.25)} years"

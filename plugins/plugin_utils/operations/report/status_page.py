@@ -77,14 +77,14 @@ class Page:
 
 
 def cell(text: str | None, css_class: str = "", style: str | None = None) -> Element:
-    text = str(text or "")
+    text = text or ""
     if len(text) > _MAX_UNBROKEN_LENGTH:
         css_class = f"{css_class} long".strip()
     return Element(text, {"class": css_class, "style": style})
 
 
 def problem_cell(text: str | None) -> Element:
-    return cell(f"✕ {text}" if text else "", "bad")
+    return cell("✕ " + text if text else "", "bad")
 
 
 def section(

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How this run of Ansible was started, and the options with which a schedule on the same host would do the same.
+"""Offer the options with which a schedule on the same host would start Ansible as this run was started.
 
-They are offered, and not applied: a schedule of root must not run files from another user's home unasked.
+They are not applied: a schedule of root must not run files from another user's home unasked.
 """
 
 from __future__ import annotations
@@ -112,7 +112,7 @@ def _access_environment() -> dict[str, str]:
 
 
 def _user_name() -> str:
-    """The name of the current user; empty if it has none, as in some containers."""
+    """Return the name of the current user; empty if it has none, as in some containers."""
     try:
         return pwd.getpwuid(os.getuid()).pw_name
     except KeyError:

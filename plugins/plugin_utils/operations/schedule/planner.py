@@ -216,7 +216,7 @@ def host_report(play: Play) -> Plan:
 def _control_hosts(play: Play) -> t.Iterator[_ControlHost]:
     for name, paths in play.outcomes("paths", _StatResult).items():
         if paths.cause:
-            raise Refused("plan the schedule", f"{name}: {paths.cause}", "Fix that host, or exclude it with --limit")
+            raise Refused("plan the schedule", t"{name}: {paths.cause}", "Fix that host, or exclude it with --limit")
         systemd, cron, timer, inventory = (item.read_as(_StatResult).stat.exists for item in paths.items)
         calendar = play.outcome("calendar", _CommandResult, name).read_as(_CommandResult)
         locks = play.outcome("locks", _CommandResult, name).read_as(_CommandResult)
@@ -224,7 +224,7 @@ def _control_hosts(play: Play) -> t.Iterator[_ControlHost]:
 
 
 def _validated_method(options: ScheduleOptions, host: _ControlHost) -> t.Literal["systemd", "cron"]:
-    """What runs the schedule on a host. Raises Refused if an option is invalid for it."""
+    """Choose systemd or cron for a host. Raises Refused if an option is invalid for it."""
     is_crontab = bool(CRONTAB.fullmatch(options.calendar))
     by_cron = options.method == "cron" or (options.method == "auto" and (is_crontab or not host.has_systemd))
     for cause, remedy in _option_problems(options, host, by_cron=by_cron):
@@ -233,7 +233,7 @@ def _validated_method(options: ScheduleOptions, host: _ControlHost) -> t.Literal
 
 
 def _installation(options: ScheduleOptions, host: _ControlHost) -> tuple[ScheduleStep, list[str]]:
-    """The step that installs the schedule, and the lines that announce it. Raises Refused."""
+    """Return the step that installs the schedule, and the lines that announce it. Raises Refused."""
     playbook = options.playbook
     is_crontab = bool(CRONTAB.fullmatch(options.calendar))
     by_cron = _validated_method(options, host) == "cron"
@@ -264,9 +264,7 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
     """Warn if no schedule will write to the data repository. The user's own playbook may do so."""
     if options.playbook == BACKUP_DATA or not options.playbook.startswith("quorate.swarm."):
         return []
-    if any(
-        other.name != options.name for other in _schedules_of(BACKUP_DATA, options, host)
-    ):  # one of the same name is replaced
+    if _has_other_schedule(BACKUP_DATA, options, host):
         return []
     return [
         say.warning(
@@ -279,14 +277,14 @@ def _unused_repository(options: ScheduleOptions, host: _ControlHost) -> list[str
 
 def _require_archive_schedule(options: ScheduleOptions, host: _ControlHost) -> None:
     """Raise Refused unless another schedule fills swarm_copies, which may be the only backup away from the controller."""
-    if any(schedule.name != options.name for schedule in _schedules_of(BACKUP, options, host)):
+    if _has_other_schedule(BACKUP, options, host):
         return
     archives = say.options({"schedule_name": f"{options.name}-archives", "schedule_playbook": BACKUP})
     raise Refused(
         f"schedule {BACKUP_DATA}",
         "it copies nothing to swarm_copies, and no other schedule would fill that",
-        f"To fill it, first repeat this command with {archives}. "
-        f"To do without these copies, add {say.options({'schedule_playbook': BACKUP_DATA})}",
+        t"To fill it, first repeat this command with {archives}. "
+        t"To do without these copies, add {say.options({'schedule_playbook': BACKUP_DATA})}",
     )
 
 
@@ -309,6 +307,11 @@ def _schedules_of(playbook: str, options: ScheduleOptions, host: _ControlHost) -
             yield schedule
 
 
+def _has_other_schedule(playbook: str, options: ScheduleOptions, host: _ControlHost) -> bool:
+    """Whether a schedule that is not replaced runs a playbook with the same inventory."""
+    return any(schedule.name != options.name for schedule in _schedules_of(playbook, options, host))
+
+
 def _replaced(options: ScheduleOptions, host: _ControlHost) -> InstalledSchedule | None:
     """Return the installed schedule that the new one replaces."""
     namesakes = (schedule for schedule in installed_schedules(host.locks) if schedule.name == options.name)
@@ -323,11 +326,11 @@ def _check_replaced(options: ScheduleOptions, host: _ControlHost, *, has_moved: 
     remedy = "To have both, give each its own schedule_name"
     if schedule.inventory != posixpath.normpath(options.inventory) and not has_moved:
         cause = f"on {host.name}, {schedule.name} already runs {schedule.playbook} with {schedule.inventory}"
-        remedy += ". To replace it, first repeat this command with -e schedule_state=absent"
+        remedy += ". To replace it, first repeat this command with " + say.options({"schedule_state": "absent"})
         raise Refused(f"schedule {options.playbook}", cause, remedy)
     has_same_arguments = schedule.arguments == list(map(str, options.arguments))
     if has_same_arguments and (schedule.playbook, options.playbook) == (BACKUP, BACKUP_DATA):
-        if any(other.name != options.name for other in _schedules_of(BACKUP, options, host)):
+        if _has_other_schedule(BACKUP, options, host):
             return
         yield say.warning(
             t"{schedule.name} will store the swarm's state in its recovery points, and no longer in swarm_copies. "
@@ -384,9 +387,9 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
         if not CRONTAB.fullmatch(options.cron):
             yield f"{options.cron!r} is not a five-field cron expression", "Set schedule_cron to one, such as 0 2 * * *"
     elif not host.has_systemd:
-        yield f"systemd does not run on {host.name}", "To use cron, add -e schedule_method=cron"
+        yield f"systemd does not run on {host.name}", "To use cron, add " + say.options({"schedule_method": "cron"})
     elif host.calendar.rc != 0:
-        yield (host.calendar.stderr or host.calendar.msg).strip(), "Correct schedule_calendar"
+        yield say.quoted((host.calendar.stderr or host.calendar.msg).strip()), "Correct schedule_calendar"
 
 
 def _lock(options: ScheduleOptions) -> str:
@@ -403,7 +406,7 @@ def _locks_inventory(options: ScheduleOptions, host: _ControlHost) -> bool:
 
 
 def _command(options: ScheduleOptions, host: _ControlHost) -> list[str]:
-    """The scheduled command line. Processes that outlive ansible-playbook, such as ssh, do not inherit the lock."""
+    """Return the scheduled command line. Processes that outlive ansible-playbook, such as ssh, do not inherit the lock."""
     flock = ["flock", "--close", "--timeout", str(options.lock_timeout)]
     locks = [*flock, _lock(options)]
     if _locks_inventory(options, host):
@@ -420,7 +423,7 @@ def _command(options: ScheduleOptions, host: _ControlHost) -> list[str]:
 
 
 def _time_limit(options: ScheduleOptions) -> list[str]:
-    """The arguments with which a data backup ends its dumps in time to store the recovery point.
+    """Return the arguments with which a data backup ends its dumps in time to store the recovery point.
 
     They precede the user's arguments, of which a file may set the variable too: the last value counts.
     """
@@ -437,7 +440,7 @@ def _environment(options: ScheduleOptions) -> list[str]:
 
 
 def _units(options: ScheduleOptions, command: list[str], random_delay: int) -> list[UnitFile]:
-    """The files of the service and the timer."""
+    """Return the files of the service and the timer."""
     environment = [f"Environment={in_unit([variable])}\n" for variable in _environment(options)]
     if options.environment_file:
         environment.append(f"EnvironmentFile={options.environment_file.replace('%', '%%')}\n")
@@ -485,4 +488,4 @@ def in_unit(words: t.Sequence[str]) -> str:
 
 def in_crontab(words: t.Sequence[str]) -> str:
     """Quote arguments as a command in crontab(5)."""
-    return " ".join(shlex.quote(word) for word in words).replace("%", "\\%")
+    return shlex.join(words).replace("%", "\\%")

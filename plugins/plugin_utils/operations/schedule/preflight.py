@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the trial of a schedule checks from inside ansible-playbook: the settings, and the files that they name."""
+"""Check the settings of a schedule and the files that they name, inside the ansible-playbook of its trial."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ....module_utils import say
 from ....module_utils.encoding import Json, encode
 from ....module_utils.errors import Refused, SwarmError
 from ....module_utils.parsing.paths import parse_path
@@ -83,7 +84,7 @@ class PreflightFindings:
 
 
 def given_settings(settings: Settings, role: str) -> dict[str, str]:
-    """The fingerprints of the variables that a role reads, and that this run was given with -e."""
+    """Return the fingerprints of the variables that a role reads, and that this run was given with -e."""
     given = set(settings.extra_vars) - {"swarm_unrelated_variables"}
     fingerprints = {}
     for name in sorted(given.intersection(_names_read_by(role))):
@@ -144,8 +145,8 @@ def foresee_data_repository(settings: Settings, arguments: t.Sequence[str]) -> b
         raise Refused(
             "choose the playbook",
             "without the trial, this run cannot tell whether the schedule has a data repository",
-            "If it has one, add -e schedule_playbook=quorate.swarm.backup_data. "
-            "If it has none, add -e schedule_playbook=quorate.swarm.backup",
+            t"If it has one, add {say.options({'schedule_playbook': 'quorate.swarm.backup_data'})}. "
+            t"If it has none, add {say.options({'schedule_playbook': 'quorate.swarm.backup'})}",
         )
     return False
 
@@ -162,7 +163,7 @@ def _names_read_by(role: str) -> list[str]:
 
 
 def _value(settings: Settings, name: str) -> t.Any:
-    """A variable, decrypted and of its documented type. Errors do not quote it."""
+    """Return a variable, decrypted and converted to its documented type. Errors do not quote it."""
     try:
         value = json.loads(json.dumps(settings.get(name), default=str))
     except AnsibleError:
@@ -178,7 +179,7 @@ def _value(settings: Settings, name: str) -> t.Any:
 
 
 def _fingerprint(value: t.Any) -> str:
-    """A digest of a value, long enough to tell values apart and too short to identify a password."""
+    """Return a digest of a value, long enough to tell values apart and too short to identify a password."""
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:6]
 
 

@@ -96,7 +96,7 @@ class ScheduleTrial:
             # An encrypted file of variables ends as "No inventory was parsed". Only a warning names the cause.
             signs = " ".join([error, *re.findall(r"no\s+vault\s+secrets", run.output)])
             remedy = next(text for pattern, text in _REMEDIES.items() if re.search(pattern, signs, re.IGNORECASE))
-            raise self._refusal(error, remedy, exact_remedy)
+            raise self._refusal(say.quoted(error), remedy, exact_remedy)
         hosts = sorted(PreflightFindings.in_output(run.output), key=lambda findings: findings.host)
         if not hosts:
             remedy = "Set schedule_program to ansible-playbook, or to a script that passes on its arguments and output"
@@ -105,16 +105,16 @@ class ScheduleTrial:
         if not self.role:
             return [f"{self.user} can load {self.playbook} and the inventory. Logins and settings were not checked"]
         lost = [
-            f"cannot log in to {findings.host}: {excerpt(findings.login_error)}"
+            say.text(t"cannot log in to {findings.host}: {say.quoted(excerpt(findings.login_error))}")
             for findings in hosts
             if findings.login_error
         ]
         if len(lost) == len(hosts):
-            raise self._refusal(f"it {lost[0]}", _LOGIN_REMEDY, exact_remedy)
+            raise self._refusal(say.text(t"it {lost[0]}"), _LOGIN_REMEDY, exact_remedy)
         reached = abridged([findings.host for findings in hosts if not findings.login_error])
         return [
             f"{self.user} can load {self.playbook} and its settings, and log in to {reached}",
-            *(say.warning(f"{self.user} {line}") for line in lost),
+            *(say.warning(t"{self.user} {line}") for line in lost),
             *sorted({f"for {self.user}, {note}" for findings in hosts for note in findings.notes}),
             *self._other_home(hosts, caller),
             *(
@@ -155,15 +155,17 @@ class ScheduleTrial:
         for host_findings in hosts:
             if host_findings.problem:
                 remedy = "A schedule reads its settings from the inventory and schedule_arguments"
-                raise self._refusal(f"{host_findings.host}: {excerpt(host_findings.problem, _LONGEST_PROBLEM)}", remedy)
+                raise self._refusal(
+                    say.text(t"{host_findings.host}: {excerpt(host_findings.problem, _LONGEST_PROBLEM)}"), remedy
+                )
 
     def _refusal(self, cause: str, remedy: str, exact_remedy: str = "") -> Refused:
-        unchanged = "No schedule was changed. To skip the trial, add -e schedule_trial=false"
+        unchanged = "No schedule was changed. To skip the trial, add " + say.options({"schedule_trial": "false"})
         if exact_remedy:
             remedy += ". To run Ansible as you do now, repeat this command with the arguments printed above"
         return Refused(
             f"schedule {self.playbook}",
-            f"a trial as {self.user} failed: {cause}",
+            t"a trial as {self.user} failed: {cause}",
             t"{remedy}. {unchanged}",
             arguments=exact_remedy,
         )
@@ -175,7 +177,7 @@ def findings_of(result: ScheduleTrialResult) -> list[PreflightFindings]:
 
 
 def _error_of(run: TrialRun) -> str:
-    """Ansible's last error, or else the last line."""
+    """Return Ansible's last error, or else the last line of the output."""
     output = re.sub(r"\x1b\[[0-9;]*m", "", run.output).strip()
     candidates = _MESSAGE.findall(output) or output.splitlines() or [f"exit status {run.rc}"]
     usage_error = re.search(r"^ansible-playbook: error: .*", output, re.MULTILINE)

@@ -132,7 +132,7 @@ def point_metrics(point: Point, size: int, paused: float) -> MetricsFile:
 
 
 def readiness_metrics(readiness: Readiness) -> MetricsFile:
-    """backup_data, verify_backup and health write this same file, so it has the newest answer."""
+    """Return the metrics of the recovery forecast. backup_data, verify_backup and health all replace this one file."""
     samples: list[Sample] = [("recovery_known", {}, not readiness.problem)]
     outcomes = [service.outcome for service in readiness.working]
     if not readiness.problem:

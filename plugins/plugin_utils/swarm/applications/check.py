@@ -185,7 +185,7 @@ class ApplicationComparison:
         return self.expected.all_services and bool(service) and kind not in _NOT_OWED_BY_ALL
 
     def _absent_services(self) -> t.Iterator[Problem]:
-        """Services that were requested or ran before, and are gone or scaled to zero."""
+        """Find the services that were requested or ran before, and are gone or scaled to zero."""
         services = {service.name: service for service in self.now.swarm.view.facts.services or ()}
         restoring = self._services_with_label(RESTORING)
         moving = {current["Spec"]["Name"] for current in self.now.workloads.services if is_being_moved(current["Spec"])}
@@ -233,6 +233,6 @@ class ApplicationComparison:
         return self._services_with_label(PARKED)
 
     def _services_with_label(self, label: str) -> set[str]:
-        """The names of the services that have a label."""
+        """Return the names of the services that have a label."""
         specs = (service["Spec"] for service in self.now.workloads.services)
         return {spec["Name"] for spec in specs if label in (spec.get("Labels") or {})}

@@ -30,7 +30,7 @@ def _problem(service: DataService, task: TaskData) -> Problem:
     return Problem(
         LEFT_DATA if task.is_certain else MAY_HAVE_LEFT_DATA,
         task.name,
-        f"the task is on {node}, but its data ({data}) {'is' if task.is_certain else 'may be'} on {home}",
+        say.text(t"the task is on {node}, but its data ({data}) {'is' if task.is_certain else 'may be'} on {home}"),
         say.text(t"{_way_back(service, task)}. Or, to continue with the data on {node}: {accept_command(seen, task)}"),
         severity="error" if task.is_certain else "warning",
         service=task.service,
@@ -42,6 +42,6 @@ def _way_back(service: DataService, task: TaskData) -> str:
     node = node_name(service.seen, task.node)
     home = node_name(service.seen, task.home)
     if task.stays_behind:
-        return f"Its {', '.join(map(str, task.stays_behind))} is not on {home}: copy all its data to one node"
+        return say.text(t"Its {', '.join(map(str, task.stays_behind))} is not on {home}: copy all its data to one node")
     command = say.text(t"To send it back, which keeps what it wrote on {node}: {send_back_command(task.service)}")
     return say.join(". ", [*service.obstacles(may_repin=True), command])

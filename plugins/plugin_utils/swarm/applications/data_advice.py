@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import re
-import shlex
 import typing as t
 
 from ....module_utils import say
@@ -22,20 +21,19 @@ from ....module_utils.workloads.overrides.registry import without_readable
 from ...stores.points.backup.service_commands import send_back_command
 from .observation import Observation
 
-BRING_NODES_BACK = "ansible-playbook quorate.swarm.bring_nodes_back"
-_NOW = "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
+BRING_NODES_BACK = say.playbook("bring_nodes_back")
+_NOW = say.literal("$(date -u +%Y-%m-%dT%H:%M:%SZ)")
 _LABEL = re.compile(r"\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*", re.IGNORECASE)
 
 
 def start_advice(seen: Observation, service_id: str) -> str:
-    """How to start a service that Swarm leaves down, as the end of a sentence."""
+    """Advise how to start a service that Swarm leaves down, as the end of a sentence."""
     name = seen.specs[service_id]["Name"]
-    force = f"--force {shlex.quote(name)}"
     data = DataService.of(seen, service_id)
     if data is None or not data.exists:
-        return f"start it: docker service update {force}"
+        return "start it: " + say.command(t"docker service update --force {name}")
     if data.only_home:
-        return f"start it on its data: docker service update {data.pin_option()} {force}"
+        return "start it on its data: " + say.command(t"docker service update {data.pin_option()} --force {name}")
     if len(data.homes) > 1 and seen.abandoned(service_id):
         return say.text(t"restart all its tasks, each on its data: {send_back_command(name)}")
     if len(data.homes) > 1:
@@ -44,13 +42,15 @@ def start_advice(seen: Observation, service_id: str) -> str:
 
 
 def accept_command(seen: Observation, task: TaskData) -> str:
-    """The command that declares the data on the present node of a task to be current."""
-    label = shlex.quote(data_label(task.service, task.slot))
-    return f"docker node update --label-add {label}={_NOW} {_argument(seen, seen.workloads.nodes[task.node])}"
+    """Return the command that declares the data on the present node of a task to be current."""
+    label = data_label(task.service, task.slot)
+    return say.command(
+        t"docker node update --label-add {label}={_NOW} {_argument(seen, seen.workloads.nodes[task.node])}"
+    )
 
 
 def services_with_data_on(seen: Observation, node_id: str) -> list[str]:
-    """The names of the services whose current data is on a node, wherever their tasks are.
+    """Return the names of the services whose current data is on a node, wherever their tasks are.
 
     A global service has data on each of its nodes, so it counts only if no node is left to run it.
     """
@@ -65,14 +65,14 @@ def services_with_data_on(seen: Observation, node_id: str) -> list[str]:
 
 
 def node_name(seen: Observation, node_id: str) -> str:
-    return seen.hosts.get(node_id) or seen.workloads.hostname(node_id)
+    return seen.hosts.get(node_id) or say.node(seen.workloads.hostname(node_id))
 
 
 def _argument(seen: Observation, node: Node) -> str:
-    """The name or ID of a node for a docker command, which rejects ambiguous host names."""
+    """Return the name or ID of a node for a docker command, which rejects ambiguous host names."""
     namesakes = [other for other in seen.workloads.nodes.values() if other.hostname == node.hostname]
     is_usable = len(namesakes) == 1 and re.fullmatch(r"\w[\w.-]*", node.hostname)
-    return shlex.quote(node.hostname if is_usable else node.id)
+    return node.hostname if is_usable else node.id
 
 
 @dataclasses.dataclass(frozen=True)
@@ -126,24 +126,24 @@ class DataService:
         return constraints_of(without_readable(self.spec))
 
     def where(self) -> str:
-        """Its data and the nodes that have it, as a phrase."""
-        return "; ".join(self._describe_data_on(node_id) for node_id in self.homes)
+        """List the service's data with the nodes that have it."""
+        return say.join("; ", map(self._describe_data_on, self.homes))
 
     def _describe_data_on(self, node_id: str) -> str:
         data = sorted({data for task in self.tasks if task.home == node_id for data in task.data})
-        return f"{', '.join(map(str, data))} on {node_name(self.seen, node_id)}"
+        return say.text(t"{', '.join(map(str, data))} on {node_name(self.seen, node_id)}")
 
     def pin_option(self) -> str:
-        """The option of docker service update that confines it to only_home. A node ID survives a new host name."""
-        return f"--constraint-add {shlex.quote(f'node.id=={self.only_home}')}"
+        """Return the option of docker service update that pins the service to only_home. A node ID survives a new host name."""
+        return say.words(["--constraint-add", f"node.id=={self.only_home}"])
 
     def unmet(self, node_id: str) -> list[str]:
-        """Its constraints that exclude a node."""
+        """Return the service's constraints that exclude a node."""
         place = next(place for place in self.seen.workloads.places if place.node.id == node_id)
         return [constraint for constraint in self.constraints if not place.meets(constraint)]
 
     def repinned(self) -> list[str] | None:
-        """Its constraints with a pin to another node replaced by one to its data. None if there is no such pin."""
+        """Return the service's constraints, with a pin to a wrong node replaced by one to its data. None without such a pin."""
         wrong = self.unmet(self.homes[0]) if len(self.homes) == 1 else []
         if not wrong or not all(map(is_pin, wrong)):
             return None
@@ -159,15 +159,16 @@ class DataService:
 
     def _unavailable(self, node_id: str) -> str:
         node = self.seen.workloads.nodes[node_id]
-        subject = f"The node with its data ({self._describe_data_on(node_id)})"
+        subject = say.text(t"The node with its data ({self._describe_data_on(node_id)})")
         if node.state != "ready":
-            return (
-                f"{subject} is {node.state}. If it is lost for good, see quorate.swarm.restore_data. Otherwise start "
-                f"its host, and run: {BRING_NODES_BACK}"
+            return say.text(
+                t"{subject} is {node.state}. If it is lost for good, see quorate.swarm.restore_data. Otherwise start "
+                t"its host, and run: {BRING_NODES_BACK}"
             )
         if node.availability != "active":
             state = "drained" if node.availability == "drain" else "paused"
-            return f"{subject} is {state}. Run: docker node update --availability active {_argument(self.seen, node)}"
+            activate = say.command(t"docker node update --availability active {_argument(self.seen, node)}")
+            return say.text(t"{subject} is {state}. Run: {activate}")
         return ""
 
     def _excluded(self, node_id: str) -> str:
@@ -175,19 +176,21 @@ class DataService:
         unmet = self.unmet(node_id)
         if not unmet:
             return ""
-        cause = f"The node with its data ({self._describe_data_on(node_id)}) does not meet {' and '.join(unmet)}"
+        cause = say.text(
+            t"The node with its data ({self._describe_data_on(node_id)}) does not meet {' and '.join(unmet)}"
+        )
         if any("node.hostname" in constraint.lower() for constraint in unmet):
             cause += f", because its host name is {node.hostname}"
         if labels := self._missing_labels(node, unmet):
-            options = " ".join(f"--label-add {shlex.quote(f'{name}={value}')}" for name, value in labels.items())
-            return f"{cause}. Run: docker node update {options} {_argument(self.seen, node)}"
+            options = say.words(word for name, value in labels.items() for word in ("--label-add", f"{name}={value}"))
+            return cause + ". Run: " + say.command(t"docker node update {options} {_argument(self.seen, node)}")
         if not self.only_home:
-            return f"{cause}. Change the node or the constraint so that only the nodes with its data match"
-        options = " ".join(f"--constraint-rm {shlex.quote(constraint)}" for constraint in unmet)
-        return f"{cause}. Run: docker service update {self.pin_option()} {options} {shlex.quote(self.name)}"
+            return say.text(t"{cause}. Change the node or the constraint so that only the nodes with its data match")
+        options = say.words(word for constraint in unmet for word in ("--constraint-rm", constraint))
+        return cause + ". Run: " + say.command(t"docker service update {self.pin_option()} {options} {self.name}")
 
     def _missing_labels(self, node: Node, unmet: t.Sequence[str]) -> dict[str, str]:
-        """The labels that satisfy these constraints, unless there are none or they would evict other tasks."""
+        """Return the labels that satisfy these constraints, unless there are none or they would evict other tasks."""
         matches = [match for match in map(_LABEL.fullmatch, unmet) if match]
         labels = {match[1]: match[2] for match in matches}
         if len(labels) < len(unmet):

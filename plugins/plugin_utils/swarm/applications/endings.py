@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Why the tasks that ran before an operation have ended, where their history alone does not show it. Pure."""
+"""Compare the inspections before and after an operation, to find out why tasks have ended. Pure."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class Endings:
     now: Observation
 
     def stopped_servers(self) -> t.Iterator[Problem]:
-        """The services that only look like finished jobs: they exited with status 0 when their engine stopped."""
+        """Find the services that exited with status 0 when their engine stopped, and so only look like finished jobs."""
         for service_id, spec in self.now.specs.items():
             if purpose_of(spec) is not Purpose.UNCLEAR or service_id in self.before.workloads.jobs:
                 continue
@@ -40,7 +40,7 @@ class Endings:
                 yield Problem(tasks.BELOW_REPLICAS, name, message, remedy, service=name)
 
     def has_crashed_again(self, service_id: str) -> bool:
-        """Whether the first inspection merely saw a service between two of its crashes."""
+        """Whether a service had just crashed before the operation, and has crashed again soon after its restart."""
         after_crash = set()
         for current, *older in by_position(self.before.histories[service_id]):
             if older and older[0].state == "failed":
@@ -68,7 +68,7 @@ class Endings:
         return task.state == "failed" and lifetime(task) < _RELAPSE and self._has_kept_running(task.node_id)
 
     def _ended(self, service_id: str) -> list[Task]:
-        """The tasks that ran before the operation and have ended.
+        """Return the tasks that ran before the operation and have ended.
 
         If Swarm has dropped one from its history, its oldest successor stands in.
         """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes and services that cannot reach each other. What a host could not check is never a problem."""
+"""Find the nodes and services that cannot reach each other. What a host could not check is never a problem."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from ....module_utils.listing import abridged
 from ....module_utils.results.info import GOSSIP_PORT
 from ....module_utils.results.overlay import AbsentPeer, OverlayNetwork
 from ...framework.planning.host_info import HostInfos
+from .data_advice import BRING_NODES_BACK
 from .network_remedies import IN_FIREWALLS, renew_endpoints, restart_engine
 from .network_views import View, Views, proves_open_port
 from .observation import Observation
@@ -58,7 +59,7 @@ def not_checked(seen: Observation) -> list[str]:
     for view in Views(seen.swarm.infos).all:
         for probe in view.overlay.not_checked:
             hosts[probe].append(view.host)
-    return [f"{abridged(sorted(names))}: not checked: {probe}" for probe, names in sorted(hosts.items())]
+    return [say.text(t"{abridged(sorted(names))}: not checked: {probe}") for probe, names in sorted(hosts.items())]
 
 
 def is_in_use(infos: HostInfos) -> bool:
@@ -70,7 +71,7 @@ def is_in_use(infos: HostInfos) -> bool:
 
 
 def was_sound(problem: Problem, before: Observation) -> bool:
-    """Whether the cause of a problem was tested for and absent. A task that moves to a host only reveals its faults."""
+    """Whether a test before the operation showed that the cause of a problem was absent. A task that moves to a host only reveals its faults."""
     views = [view for view in Views(before.swarm.infos).all if view.host in problem.hosts]
     if problem.kind == IPVS_MISSING:
         return any(view.overlay.ipvs for view in views)
@@ -114,7 +115,7 @@ def _gossip_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
 
 
 def _problems_outside_the_play(seen: Observation, views: Views) -> t.Iterator[Problem]:
-    """The gossip problems of nodes that have not reported, as the first manager sees them."""
+    """Return the gossip problems of nodes that have not reported, as the first manager sees them."""
     manager = next((view for view in views.all if view.is_manager), None)
     if manager is None:
         return
@@ -125,7 +126,7 @@ def _problems_outside_the_play(seen: Observation, views: Views) -> t.Iterator[Pr
         info = seen.info_of(node) if node else None
         if node is None or (info and not info.is_silent) or (info and test.port_error):
             continue  # its engine or its host is down, which the swarm has not noticed yet
-        remedy = "Run on an inventory that has this node: ansible-playbook quorate.swarm.bring_nodes_back"
+        remedy = say.text(t"Run on an inventory that has this node: {BRING_NODES_BACK}")
         yield _absence(seen, seen.name_of(node), manager.host, [test], remedy, hosts=(manager.host,))
 
 
@@ -140,7 +141,7 @@ def _absence(
         cause = "their engines have different gossip keys, as after the restore of an old archive"
     elif closed:
         kind = GOSSIP_BLOCKED
-        cause = f"port {GOSSIP_PORT}/tcp of {closed.address} is blocked ({closed.port_error})"
+        cause = say.text(t"port {GOSSIP_PORT}/tcp of {closed.address} is blocked ({say.quoted(closed.port_error)})")
         remedy = f"Allow {seen.gossip_remedy_ports} between the nodes, {IN_FIREWALLS}"
     else:
         kind = PEER_MISSING
@@ -148,7 +149,7 @@ def _absence(
         cause = (
             f"port {GOSSIP_PORT}/tcp is open, but its engine has not joined" if tests else "its engine has not joined"
         )
-    message = f"the node is not a gossip peer of {other}, so {_CONSEQUENCE}: {cause}"
+    message = say.text(t"the node is not a gossip peer of {other}, so {_CONSEQUENCE}: {cause}")
     return Problem(kind, name, message, remedy, "error" if kind == KEYS_DIFFER else "warning", hosts=hosts)
 
 
@@ -168,7 +169,7 @@ class _OverlayLink(t.NamedTuple):
 
 
 def _packet_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
-    """One problem for each network and cause. Only hosts of the play count as targets: a Windows node need not answer."""
+    """Report lost and oversized packets, once for each network and cause. Only hosts of the play count as targets: a Windows node need not answer."""
     lost = collections.defaultdict(list)
     too_large = collections.defaultdict(list)
     for view, network, others in views.pairs():
@@ -187,7 +188,7 @@ def _packet_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
 
 
 def tcp_problems(seen: Observation) -> t.Iterator[Problem]:
-    """The networks that carry echo requests, but no TCP. No operation causes that, so only health checks it."""
+    """Return the networks that carry echo requests, but no TCP. No operation causes that, so only health checks it."""
     dead = collections.defaultdict(list)
     for view, network, others in Views(seen.swarm.infos).pairs():
         silent = {path.address for path in network.paths or () if path.tcp is False}
@@ -282,7 +283,7 @@ def _name_problems(seen: Observation, views: Views) -> t.Iterator[Problem]:
 
 
 def _unannounced_tasks(seen: Observation, views: Views) -> dict[str, list[View]]:
-    """For each service, the hosts whose engine does not count a steadily running task as one of its endpoints."""
+    """Return for each service the hosts whose engine does not count a steadily running task as one of its endpoints."""
     facts = seen.applications
     found = collections.defaultdict(list)
     if facts is None:

@@ -14,11 +14,11 @@ IN_FIREWALLS = "in both directions: in firewalld, ufw or any other firewall of t
 def restart_engine(seen: Observation, host: str) -> str:
     """Advise how to restart the engine of a host, while its tasks with local data wait for it."""
     if not seen.swarm.host:
-        return f"Recover the quorum, and then restart the engine of {host}"
-    options = say.text(t"-e health_remedy=restart {say.options({'health_restart_hosts': host})}")
-    return say.text(t"Restart the engine of {host}: ansible-playbook quorate.swarm.health {options}")
+        return say.text(t"Recover the quorum, and then restart the engine of {host}")
+    restart = say.playbook("health", {"health_remedy": "restart", "health_restart_hosts": host})
+    return say.text(t"Restart the engine of {host}: {restart}")
 
 
 def renew_endpoints(seen: Observation, host: str) -> str:
-    """The remedy for a link that is dead although the data path port is open. Either end may have the wrong entries."""
+    """Return the remedy for a link that is dead although the data path port is open. Either end may have the wrong entries."""
     return say.text(t"one of the nodes may have stale forwarding entries. {restart_engine(seen, host)}")

@@ -100,7 +100,7 @@ class Views:
         return displaced
 
     def pairs(self) -> t.Iterator[tuple[View, OverlayNetwork, list[View]]]:
-        """Each host and network, with the other hosts on that network that it knows as gossip peers.
+        """Yield each host and network, with the host's gossip peers on that network.
 
         Hosts do not look at the same time, so one that was no peer yet says nothing about names and packets.
         """

@@ -101,11 +101,11 @@ class Observation:
         return found
 
     def eligible_nodes(self, spec: Json) -> set[str]:
-        """The IDs of the nodes that may run the tasks of a service now."""
+        """Return the IDs of the nodes that may run the tasks of a service now."""
         return set(eligible_nodes(self.workloads.places, spec))
 
     def abandoned(self, service_id: str) -> list[Task]:
-        """The ended tasks of a server that should have a successor, and get none because of its restart policy."""
+        """Return the ended tasks of a server that should have a successor, and get none because of its restart policy."""
         spec = self.specs.get(service_id)
         if spec is None or service_id in self.workloads.jobs:
             return []
@@ -116,7 +116,7 @@ class Observation:
         return [task for task in ended if task.node_id in eligible]
 
     def stranded(self, service: Json) -> list[Task]:
-        """The former tasks of a global server that no node may run now. Swarm shows it as complete, with 0 of 0."""
+        """Return the former tasks of a global server that no node may run now. Swarm shows it as complete, with 0 of 0."""
         if "Global" not in service["Spec"]["Mode"] or service["ID"] in self.workloads.jobs:
             return []
         if self.workloads.activity(service) is not Activity.STOPPED or self.eligible_nodes(service["Spec"]):

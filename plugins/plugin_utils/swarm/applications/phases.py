@@ -62,7 +62,7 @@ class Statistics:
 
 @dataclasses.dataclass(kw_only=True)
 class ApplicationsPlan(Plan):
-    """Either the verdict or, if it has steps, what to wait for before the second inspection."""
+    """The result of the application check. If it has steps, it says what to wait for before the second inspection."""
 
     STATS_NAME: t.ClassVar[str] = "applications"
 
@@ -131,7 +131,7 @@ def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPla
             )
     plan = ApplicationsPlan(stats=Statistics())
     for cluster_id in sorted({*before, *now}):
-        title = f"Applications of swarm {cluster_id}" if len(now) > 1 else "Applications"
+        title = say.text(t"Applications of {say.swarm(cluster_id)}") if len(now) > 1 else "Applications"
         if cluster_id in comparisons:
             comparison = comparisons[cluster_id]
             judged = comparison.judged(_still_unproven(play, comparison))
@@ -195,7 +195,7 @@ def _restart_lines(waits: t.Iterable[Wait], observations: t.Iterable[Observation
 
 
 def _still_unproven(play: Play, comparison: ApplicationComparison) -> list[Task]:
-    """The awaited tasks that are new even after the wait. They keep restarting, and their history need not show it."""
+    """Return the awaited tasks that are new even after the wait. They keep restarting, and their history need not show it."""
     if not play.has_result("applications"):
         return []
     waits = play.required("applications", ApplicationsPlan).steps.values()
@@ -210,11 +210,11 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
     services = {service.name for service in seen.swarm.view.facts.services or ()}
     findings = {(judgement.problem.kind, judgement.problem.service) for judgement in judged}
     problems = counted(len(findings), "problem") if findings else "no problems"
-    summary = f"{title}: {counted(len(services), 'service')} checked, {problems}"
+    summary = say.text(t"{title}: {counted(len(services), 'service')} checked, {problems}")
     if unchecked:
-        summary += f"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}"
+        summary += say.text(t"; data, ports and networks were not checked on {abridged(unchecked, _MOST_NAMES)}")
     plan.lines.append(detail(summary))
-    plan.lines += [say.warning(f"{sentence}.") for sentence in tasks.unconfirmed(seen)]
+    plan.lines += [say.warning(t"{sentence}.") for sentence in tasks.unconfirmed(seen)]
     plan.lines += map(detail, network.not_checked(seen))
     plan.stats.not_checked.extend(unchecked)
     if services:
@@ -242,7 +242,7 @@ def _report(plan: ApplicationsPlan, title: str, seen: Observation, judged: list[
 
 
 def _warning_lines(judged: t.Sequence[JudgedProblem], expected: Expected) -> list[str]:
-    """New problems get a line each, and old ones share one. Accepted problems are details."""
+    """Return the warnings: a line for each new problem, and one for all old ones. Accepted problems need -v."""
 
     def is_old(judgement: JudgedProblem) -> bool:
         """Whether it was there before the run. What an outage has done to a service is still news."""
@@ -276,8 +276,8 @@ def _report_unseen(
 ) -> None:
     """Report a swarm that no manager describes. That is a failure if its managers answer, and have lost their quorum."""
     own = {host: info for host, info in infos.items() if info.cluster_id == cluster_id}
-    states = f" ({describe_states(own)})" if own else ""
-    text = f"{title}: not checked, because no manager of this run could list the tasks{states}"
+    states = say.text(t" ({describe_states(own)})") if own else ""
+    text = say.text(t"{title}: not checked, because no manager of this run could list the tasks{states}")
     plan.stats.not_checked.append(cluster_id)
     if _if_visible(before) and any(info.state == "quorum_lost" for info in own.values()):
         text += say.text(t". The swarm had a quorum before this run. To find the cause: {CHECK_HEALTH.command}")

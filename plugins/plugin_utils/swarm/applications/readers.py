@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-import shlex
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.storage import is_named, mounts_of
 from ...stores.points.restore.read_path import ReadPath
 from .observation import Observation
@@ -25,9 +25,11 @@ def misplaced_readers(seen: Observation, paths: t.Iterable[ReadPath]) -> t.Itera
             is_mounted = any(mount.get("Source") == read.path for mount in mounts_of(spec))
             if is_mounted and task.slot in read.slots and hostname not in read.hostnames:
                 rule = f"=={read.hostnames[0]}" if len(read.hostnames) == 1 else f"!={hostname}"
-                command = ["docker", "service", "update", "--constraint-add", f"node.hostname{rule}", read.service]
+                command = say.command(t"docker service update --constraint-add {f'node.hostname{rule}'} {read.service}")
                 yield (
-                    f"{read.service}.{task.slot} reads {read.path} on {hostname}, but that data was restored on "
-                    f"{', '.join(read.hostnames)}. If all hosts have the same files, list the path in swarm_shared_volumes. "
-                    f"Otherwise run on a manager: {shlex.join(command)}"
+                    say.text(
+                        t"{read.service}.{task.slot} reads {read.path} on {say.node(hostname)}, but that data was restored on "
+                        t"{say.nodes(read.hostnames)}. If all hosts have the same files, list the path in swarm_shared_volumes. "
+                        t"Otherwise run on a manager: {command}"
+                    )
                 )

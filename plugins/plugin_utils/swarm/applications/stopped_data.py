@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.services.placement import qualifies
 from ....module_utils.errors import Refused
 from .observation import Observation
@@ -30,10 +31,10 @@ def require_no_stopped_data(
         for task in seen.task_data.get(service["ID"], ()):
             for node_id in () if task.node else {task.home, *task.candidates}.intersection(node_ids):
                 data = ", ".join(map(str, task.data))
-                causes.add(f"service {task.service} has {data} on {workloads.hostname(node_id)}")
+                causes.add(say.text(t"service {task.service} has {data} on {say.node(workloads.hostname(node_id))}"))
     if causes:
         raise Refused(
             attempted,
-            f"stopped services would later start without their data: {'; '.join(sorted(causes))}",
-            f"Add -e {move_option}=true to move the data first, or list the volumes in swarm_disposable_volumes",
+            t"stopped services would later start without their data: {say.join('; ', sorted(causes))}",
+            t"Add {say.options({move_option: 'true'})} to move the data first, or list the volumes in swarm_disposable_volumes",
         )

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Services that ran in an archive, and whose tasks have exited since the restore started them. Pure.
+"""Find the services that ran when an archive was made, and have exited since the restore started them. Pure.
 
 A restore starts a client before its database has loaded. If the client gives up, its restart policy may leave it down.
 """
@@ -41,7 +41,7 @@ class StoppedServers:
     names: t.Collection[str]  #: of the services that should run, according to the archive
 
     def problems(self) -> t.Iterator[Problem]:
-        """The services that lack a task, even if their exit makes them look like jobs now."""
+        """Find the services that lack a task, even if their exit makes them look like jobs now."""
         for service in self.seen.swarm.view.facts.services or ():
             spec = self.seen.specs.get(service.id)
             if spec is None or service.name not in self.names:
@@ -51,13 +51,13 @@ class StoppedServers:
                 remedy = tasks.job_or_server_advice(self.seen, service.id)
             elif (service.running or 0) < (service.desired or 0):
                 message = f"{service.running or 0} of {service.desired} tasks are running"
-                remedy = LIST_TASKS.text.format(service=service.name)
+                remedy = LIST_TASKS.filled(service=service.name)
             else:
                 continue
             yield Problem(tasks.BELOW_REPLICAS, service.name, message, remedy, severity="warning", service=service.name)
 
     def starting(self) -> set[str]:
-        """The IDs of the services with a task that a node is starting, unless that task follows a crash."""
+        """Return the IDs of the services with a task that a node is starting, unless that task follows a crash."""
         found = set()
         for service_id, spec in self._specs():
             for current, *earlier in by_position(self.seen.histories[service_id], spec):
@@ -68,12 +68,12 @@ class StoppedServers:
         return found
 
     def restarts(self) -> list[Restart]:
-        """The services that have given up, and can be restarted without leaving their data."""
+        """Return the services that have given up, and can be restarted without leaving their data."""
         found = (self._restart(service_id, spec) for service_id, spec in self._specs() if not overrides_of(spec))
         return [restart for restart in found if restart]
 
     def interrupted_restarts(self) -> list[Restart]:
-        """The services that an earlier run has left confined to their node."""
+        """Return the services that an earlier run has left confined to their node."""
         found = []
         for service_id, spec in self._specs():
             if overrides_of(spec) == [PLACING] and not unreadable_labels(spec) and len(recorded_slots(spec)) == 1:

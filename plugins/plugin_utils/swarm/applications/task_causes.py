@@ -8,7 +8,6 @@ from __future__ import annotations
 import ipaddress
 import itertools
 import re
-import shlex
 import typing as t
 
 from ....module_utils import say
@@ -23,6 +22,7 @@ from ....module_utils.results.info import NetworkInfo, ServiceInfo
 from ....module_utils.workloads.overlooked import nodes_with_room
 from ....module_utils.workloads.overrides.hold_label import HOLD
 from ....module_utils.workloads.overrides.parking_label import PARKED
+from ...framework.planning.host_info import FREE_SPACE_SAFELY
 from .data_advice import BRING_NODES_BACK, DataService, start_advice
 from .network_remedies import restart_engine
 from .observation import Observation
@@ -43,13 +43,13 @@ from .task_remedies import (
 
 
 def describe(seen: Observation, problems: t.Iterable[TaskProblem]) -> str:
-    return "; ".join(_describe(seen, problem) for problem in problems)
+    return say.join("; ", (_describe(seen, problem) for problem in problems))
 
 
 def _describe(seen: Observation, problem: TaskProblem) -> str:
     text = f"{problem.tasks} in state {problem.state}"
     if problem.node_ids:
-        text += f" on {_node_names(seen, problem)}"
+        text += say.text(t" on {_node_names(seen, problem)}")
     if not problem.error:
         text += f" for {problem.seconds} s"
     networks = _networks(seen, problem)
@@ -58,7 +58,7 @@ def _describe(seen: Observation, problem: TaskProblem) -> str:
     elif networks:
         listed = (f"{network.name} ({', '.join(network.subnets) or 'no subnet'})" for network in networks)
         text += f", waiting for an address in {' or '.join(listed)}"
-    return f'{text}: "{problem.error}"' if problem.error else text
+    return say.text(t'{text}: "{say.quoted(problem.error)}"') if problem.error else text
 
 
 def _networks(seen: Observation, problem: TaskProblem) -> list[NetworkInfo]:
@@ -99,19 +99,18 @@ def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None)
     labels = seen.specs.get(service.id, {}).get("Labels") or {}
     data = DataService.of(seen, service.id)
     if PARKED in labels:
-        return f"The service is parked. Unless a restore waits for your choice, release it: {BRING_NODES_BACK}"
+        return say.text(
+            t"The service is parked. Unless a restore waits for your choice, release it: {BRING_NODES_BACK}"
+        )
     if data and (obstacles := data.obstacles()):
-        return ". ".join(obstacles)
+        return say.join(". ", obstacles)
     if HOLD in labels and problem and problem.state == "pending":
-        return f"An operation holds the service on its node. If it was interrupted, run: {BRING_NODES_BACK}"
+        return say.text(t"An operation holds the service on its node. If it was interrupted, run: {BRING_NODES_BACK}")
     problem = problem or TaskProblem(service.id, state="", error="", tasks=0, node_ids=[], seconds=0)
     remedies = [_fill_in(_choose(seen, service, problem), seen, service, problem)]
     if seen.abandoned(service.id):
-        remedies.append(
-            say.text(
-                t"{_why_abandoned(seen.specs[service.id])}. Once the cause is gone, {start_advice(seen, service.id)}"
-            )
-        )
+        why = _why_abandoned(seen.specs[service.id])
+        remedies.append(say.text(t"{why}. Once the cause is gone, {start_advice(seen, service.id)}"))
     hint = _hidden_images(seen, _hosts(seen, problem)) if re.search(MISSING_IMAGE, problem.error) else ""
     return hint + say.join(". ", remedies)
 
@@ -121,35 +120,33 @@ def _fill_in(chosen: Remedy, seen: Observation, service: ServiceInfo, problem: T
     data = DataService.of(seen, service.id)
     suspects = _suspect_networks(seen, problem)
     has_data = bool(data or (spec and "Replicated" not in spec["Mode"] and local_data(spec, seen.workloads.policy)))
-    text = (chosen.with_data if has_data else "") or chosen.text
-    update = "docker service update"
+    chosen = (chosen.with_data if has_data else None) or chosen
+    update = say.command("docker service update")
     if data and data.only_home:
-        update += f" {data.pin_option()}"
-    elif data and "{update}" in text:
-        text = _without_update(text, data)
+        update = say.command(t"{update} {data.pin_option()}")
+    elif data and data.exists and "{update}" in chosen.command:  # no pin can keep the new tasks with their data
+        chosen = Remedy(
+            f"{chosen.text}. An update may start its tasks on nodes without their data, so pin each to its node first"
+        )
     constraints = constraints_of(spec) if spec else []
     hosts = _hosts(seen, problem)
     pattern = ",".join(hosts) or "HOST"
-    return text.format(
-        id=service.id,
-        restart=_restart(seen, hosts) if "{restart}" in text else "",
+    return chosen.filled(
+        restart=restart_engine(seen, hosts[0]) if hosts else "Then restart the engine",
+        free_space=FREE_SPACE_SAFELY,
         update=update,
-        service=shlex.quote(service.name),
+        service=service.name,
         running=service.running or 0,
         nodes=_node_names(seen, problem) or "the node",
         read_check=say.ad_hoc(pattern, CHECK_OUTPUT.format(id=service.id), module="shell"),
         delete_vxlan=say.ad_hoc(pattern, DELETE_VXLAN, module="shell"),
-        constraint=shlex.quote(constraints[0]) if len(constraints) == 1 else "CONSTRAINT",
-        network=shlex.quote(suspects[0].name) if len(suspects) == 1 else "NETWORK",
+        constraint=constraints[0] if len(constraints) == 1 else "CONSTRAINT",
+        network=suspects[0].name if len(suspects) == 1 else "NETWORK",
     )
 
 
 def _hosts(seen: Observation, problem: TaskProblem) -> list[str]:
     return [seen.hosts[node_id] for node_id in problem.node_ids if node_id in seen.hosts]
-
-
-def _restart(seen: Observation, hosts: t.Sequence[str]) -> str:
-    return restart_engine(seen, hosts[0]) if hosts else "Then restart the engine"
 
 
 def _why_abandoned(spec: Json) -> str:
@@ -171,7 +168,7 @@ def _waits_for_old_task(service: ServiceInfo, problem: TaskProblem) -> bool:
 
 
 def _hidden_images(seen: Observation, hosts: t.Iterable[str]) -> str:
-    """A hint about the first host whose engine has switched its image store, as after a downgrade from 29; empty if none has."""
+    """Name the first host whose engine has switched its image store, as after a downgrade from 29. Empty if none has."""
     for host in hosts:
         if store := seen.swarm.infos[host].facts.engine.unused_image_store:
             value = "true" if store == "containerd" else "false"
@@ -223,14 +220,6 @@ def _for_unexplained(seen: Observation, service: ServiceInfo, problem: TaskProbl
         return FULL_NETWORK
     is_starting = any(task.state == "starting" and task.desired == "running" for task in seen.histories[service.id])
     return JUST_STARTING if is_starting else LIST_TASKS
-
-
-def _without_update(text: str, data: DataService) -> str:
-    """Drop the command from a remedy where no pin can keep the replaced tasks with their data."""
-    if not data.exists:
-        return text
-    advice = text.rpartition(": ")[0].removesuffix(", then")
-    return f"{advice}. An update may start its tasks on nodes without their data, so pin each to its node first"
 
 
 def _node_names(seen: Observation, problem: TaskProblem) -> str:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Services whose tasks do not run, and published ports that are closed."""
+"""Find the services whose tasks do not run, and the published ports that are closed."""
 
 from __future__ import annotations
 
@@ -66,8 +66,10 @@ def unconfirmed(seen: Observation) -> list[str]:
         services = sorted(service["Spec"]["Name"] for service in seen.workloads.services if service["ID"] in own)
         if services:
             sentences.append(
-                f"the leader has not heard from {seen.name_of(node)} yet, so these services may have lost their tasks "
-                f"there: {', '.join(services)}. Run quorate.swarm.health in three minutes"
+                say.text(
+                    t"the leader has not heard from {seen.name_of(node)} yet, so these services may have lost their tasks "
+                    t"there: {', '.join(services)}. Run quorate.swarm.health in three minutes"
+                )
             )
     return sentences
 
@@ -79,7 +81,7 @@ def on_probation(seen: Observation) -> list[Task]:
 
 
 def job_or_server_advice(seen: Observation, service_id: str) -> str:
-    """The remedy for a service whose task has exited with status 0, and is not restarted."""
+    """Return the remedy for a service whose task has exited with status 0, and is not restarted."""
     name = seen.specs[service_id]["Name"]
     return say.text(
         t"If it is a server, {start_advice(seen, service_id)}. If it is a job, say so: {declare_job_command(name)}"
@@ -98,7 +100,7 @@ def _missing_tasks(seen: Observation, unproven: t.Collection[Task]) -> t.Iterato
 
 
 def _missing_count(seen: Observation, service: ServiceInfo, running: int, *, has_cause: bool) -> int:
-    """How many tasks of a service should run and do not."""
+    """Count the tasks of a service that should run and do not."""
     missing = 0 if service.is_job else max(0, (service.desired or 0) - running)
     if service.is_job or service.id not in seen.specs:
         return missing
@@ -116,7 +118,7 @@ def _missing_count(seen: Observation, service: ServiceInfo, running: int, *, has
 
 
 def _abandoned_global_tasks(seen: Observation, service: ServiceInfo) -> int:
-    """The number of global tasks that Swarm no longer counts as desired, because it will not restart them."""
+    """Count the global tasks that Swarm no longer lists as desired, because it will not restart them."""
     return len(seen.abandoned(service.id)) if service.mode == "global" else 0
 
 
@@ -127,7 +129,7 @@ def _below_replicas(
     message = f"{running} of {desired or missing} tasks are running"
     remedy = task_causes.remedy(seen, service, next(iter(causes), None))
     if causes:
-        message += f"; {task_causes.describe(seen, causes)}"
+        message += say.text(t"; {task_causes.describe(seen, causes)}")
     elif service.id in seen.specs and any(
         history[0].state == "complete" for history in by_position(seen.histories[service.id])
     ):
@@ -225,4 +227,4 @@ def _new_task_advice(seen: Observation, service_id: str) -> str:
     data = DataService.of(seen, service_id)
     if data is not None and len(data.homes) > 1:
         return "Only a new task gets the port. Reboot these hosts with quorate.swarm.maintain, which keeps tasks on their data"
-    return f"Only a new task gets the port, so {start_advice(seen, service_id)}"
+    return say.text(t"Only a new task gets the port, so {start_advice(seen, service_id)}")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Services that have exited with status 0, and could be finished jobs or servers that are down. Pure."""
+"""Find the services that have exited with status 0, and could be finished jobs or servers that are down. Pure."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def unclear_exits(seen: Observation) -> t.Iterator[Problem]:
 
 
 def _completed(seen: Observation, service_id: str, spec: Json) -> list[Task]:
-    """The tasks that have exited with status 0, and whose slot or node has stayed vacant since."""
+    """Return the tasks that have exited with status 0, and whose slot or node has stayed vacant since."""
     ended = [task for task in unreplaced_tasks(spec, seen.histories[service_id]) if task.state == "complete"]
     if "Replicated" in spec["Mode"]:  # a slot that was scaled away keeps its task
         return ended if len(seen.workloads.active_tasks[service_id]) < replicas_of(spec) else []

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.engine.quorum import Reason
 
 #: Most severe first.
@@ -34,4 +35,4 @@ def from_reasons(reasons: t.Iterable[Reason], severity: str, subject: str = "") 
 
 
 def clock_remedy(host: str) -> str:
-    return f"Synchronize the clock of {host}, for example with chrony or systemd-timesyncd"
+    return say.text(t"Synchronize the clock of {host}, for example with chrony or systemd-timesyncd")

@@ -9,6 +9,7 @@ import contextlib
 import json
 import typing as t
 
+from ....module_utils import say
 from ....module_utils.errors import MissingLibrary, Refused
 
 try:
@@ -42,7 +43,7 @@ def swarm_query(facts: t.Any, query: str) -> t.Any:
         names = ", ".join(sorted(map(str, plain))) if isinstance(plain, dict) else "no names"
         raise Refused(attempted, cause, f"A missing field is null; the facts have {names}") from error
     except jmespath.exceptions.JMESPathError as error:
-        raise Refused(attempted, " ".join(str(error).split()), _SYNTAX) from error
+        raise Refused(attempted, say.quoted(" ".join(str(error).split())), _SYNTAX) from error
 
 
 def unmet_expectations(facts: t.Any, expectations: t.Sequence[t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
@@ -131,7 +132,7 @@ def _compiled(query: t.Any) -> t.Any:
 
 
 def _functions(tree: t.Any) -> set[str]:
-    """Names of the functions in a parsed expression."""
+    """Return the names of the functions in a parsed expression."""
     names = {tree["value"]} if tree["type"] == "function_expression" else set()
     return names.union(*(_functions(child) for child in tree["children"] if isinstance(child, dict)))
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import dataclasses
 
+from ....module_utils import say
 from ....module_utils.encoding import OMIT_NONE
 from ....module_utils.engine.model import Node
 from ....module_utils.engine.quorum import QuorumHealth
@@ -42,7 +43,7 @@ class NodeHealth:
 
     @property
     def name(self) -> str:
-        return self.host or f"{self.hostname} ({self.node_id})"
+        return self.host or say.node(self.hostname, self.node_id)
 
     @property
     def is_silent(self) -> bool:
@@ -90,7 +91,7 @@ class VolumeHealth:
     since: str = ""  #: when it was created or first filled, or the time of the run if it is empty; empty if unknown
 
     def __str__(self) -> str:
-        return f"{self.kind} {self.source} on {self.hostname}"
+        return say.text(t"{self.kind} {self.source} on {say.node(self.hostname)}")
 
 
 @dataclasses.dataclass(frozen=True)

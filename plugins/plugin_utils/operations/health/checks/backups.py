@@ -18,8 +18,6 @@ from ..archives import created_at, future_archives, newest_archive, stored_archi
 from ..context import Context
 from ..options import HealthOptions
 
-_BACK_UP = "ansible-playbook quorate.swarm.backup"
-
 
 def check_replaced_swarm(context: Context) -> Findings:
     """Detect that a host's swarm was replaced by a new swarm.
@@ -45,9 +43,9 @@ def check_replaced_swarm(context: Context) -> Findings:
         f"this swarm was created at {created}, and before that {host} was a manager of swarm "
         f"{former.manifest.cluster.id}, whose newest archive is {former.path} on {former.host}"
     )
+    restore = say.command(t"{former.command(host)} {say.options({'restore_allow_other_cluster': 'true'})}")
     remedy = say.text(
-        t"If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: "
-        t"{former.command(host)} -e restore_allow_other_cluster=true"
+        t"If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: {restore}"
     )
     is_adopted = newest_archive(context.archives, context.play.now) is not None
     yield Finding("swarm_replaced", "info" if is_adopted else "warning", what, host, remedy=remedy)
@@ -60,11 +58,8 @@ def check_workers(context: Context) -> Findings:
         archives = info.facts.held_state.archives if info.facts.held_state else []
         if archives and (info.node_id in workers or (not context.nodes and info.state == "worker")):
             what = f"this worker has archives with the swarm's secrets: {abridged([archive.path for archive in archives], 3)}"
-            options = say.options({"remove_node_node": host, "remove_node_archives_only": "true"})
-            remedy = say.text(
-                t"If it was a manager, move them to a manager: ansible-playbook quorate.swarm.remove_node {options}. "
-                t"Otherwise delete them"
-            )
+            move = say.playbook("remove_node", {"remove_node_node": host, "remove_node_archives_only": "true"})
+            remedy = say.text(t"If it was a manager, move them to a manager: {move}. Otherwise delete them")
             yield Finding("archives_on_worker", "error", what, host, remedy=remedy)
 
 
@@ -89,14 +84,17 @@ def check_archives(context: Context) -> Findings:
         yield Finding("backup_from_future", "warning", what, remedy=remedy)
     if unopened := _unopened_archive(context):
         yield Finding(
-            "backup_missing", "error", f"{unopened.path} was not checked", remedy=str(unopened.problem).rstrip(".")
+            "backup_missing",
+            "error",
+            f"{unopened.path} was not checked",
+            remedy=say.text(t"{unopened.problem}").rstrip("."),
         )
     elif newest:
         yield from check_age(created_at(newest), newest.path, "backup", limit=limit, now=now)
     elif not future:
         invalid = sum(not archive.good for archive in context.archives)
         what = "the swarm has no valid archive" + (f" ({invalid} invalid)" if invalid else "")
-        yield Finding("backup_missing", "error", what, remedy=f"Back it up: {_BACK_UP}")
+        yield Finding("backup_missing", "error", what, remedy="Back it up: " + say.playbook("backup"))
 
 
 def _unopened_archive(context: Context) -> ArchiveInfo | None:
@@ -113,5 +111,5 @@ def check_age(created: str, place: str, playbook: str, *, limit: float, now: flo
     age = (now - moment(created)) / 3600
     if limit and age > limit:
         what = f"the newest valid archive is {age:.1f} hours old ({place}); the limit is {limit:g} hours"
-        remedy = f"Find out why no backup has run since, and make one: ansible-playbook quorate.swarm.{playbook}"
+        remedy = say.text(t"Find out why no backup has run since, and make one: {say.playbook(playbook)}")
         yield Finding("backup_old", "error", what, remedy=remedy)

@@ -12,7 +12,7 @@ from ....swarm.repair.advice import EXTEND_ROOT_CA, REPAIR
 from ..commands import removal_advice
 from ..context import Context
 
-_RENEW_TRUST = "ansible-playbook quorate.swarm.renew_trust"
+_RENEW_TRUST = say.playbook("renew_trust")
 _DAY = 86400
 _DEFAULT_LIFETIME = 90 * _DAY
 #: A node renews its certificate after 50 to 80 % of its lifetime (swarmkit ca/renewer.go), so the renewal is overdue
@@ -34,7 +34,7 @@ def check_node_certificates(context: Context) -> Findings:
         what = f"the node certificate was not renewed and {_expiry(state.certificate_expires, left)}"
         if has_expired(state.certificate_expires, context.play.now):
             cause = context.troubles.to_fix(host)
-            renewal = cause.remedy if cause else f"Issue a new one: {REPAIR}"
+            renewal = cause.remedy if cause else say.text(t"Issue a new one: {REPAIR}")
             yield Finding("certificate_expired", "error", what, host, remedy=renewal)
         elif left < minimum:
             yield Finding("certificate_expires", "warning", what, host, remedy=remedy)
@@ -46,7 +46,7 @@ def check_root_ca_expiry(context: Context) -> Findings:
         return
     left = moment(expires) - context.play.now
     what = f"the root CA {_expiry(expires, left)}"
-    remedy = f"Renew it while all nodes are up: {_RENEW_TRUST}"
+    remedy = say.text(t"Renew it while all nodes are up: {_RENEW_TRUST}")
     if has_expired(expires, context.play.now):
         yield Finding("root_ca_expired", "error", what, remedy=EXTEND_ROOT_CA)
     elif left < context.options.root_ca_days * _DAY:
@@ -79,12 +79,12 @@ def check_root_ca_age(context: Context) -> Findings:
     limit = context.options.trust_days
     if 0 < limit < age:
         what = f"the root CA is {age:.1f} days old, and the join tokens may be as old; the limit is {limit:g} days"
-        remedy = f"Renew them while all nodes are up: {_RENEW_TRUST}"
+        remedy = say.text(t"Renew them while all nodes are up: {_RENEW_TRUST}")
         yield Finding("root_ca_old", "warning", what, remedy=remedy)
 
 
 def _root_ca_expires(context: Context) -> str:
-    """The expiry time of the root CA.
+    """Return the expiry time of the root CA.
 
     Without a quorum, the newest root CA on any disk counts. Empty if it is unknown.
     """

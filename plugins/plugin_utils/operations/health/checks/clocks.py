@@ -24,7 +24,7 @@ class ClockOffset:
     most: float
 
     def ahead_of(self, other: ClockOffset) -> float:
-        """Seconds by which this clock is certainly ahead of the other; negative if it is certainly behind."""
+        """Return the seconds by which this clock is certainly ahead of the other; negative if it is certainly behind."""
         return max(self.least - other.most, 0) + min(self.most - other.least, 0)
 
 

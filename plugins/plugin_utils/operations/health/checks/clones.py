@@ -10,7 +10,6 @@ addresses and host names in turn (moby/swarmkit manager/dispatcher).
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from .....module_utils import say
@@ -47,14 +46,14 @@ def cloned_hosts(seen: Observation) -> set[str]:
 
 
 def _twins(seen: Observation) -> set[str]:
-    """The hosts of the play that share a node ID."""
+    """Return the hosts of the play that share a node ID."""
     ids = {host: info.node_id for host, info in seen.swarm.infos.items() if info.node_id}
     counts = collections.Counter(ids.values())
     return {host for host, node_id in ids.items() if counts[node_id] > 1}
 
 
 def _evidence(node: Node, info: HostInfo) -> str:
-    """The evidence that a host has a clone; empty if there is none. A foreign address alone may belong to a NAT gateway."""
+    """Return the evidence that a host has a clone; empty if there is none. A foreign address alone may belong to a NAT gateway."""
     if info.state not in _RUNNING or node.state != "ready":
         return ""
     sessions = info.facts.ports.replaced_sessions if info.facts.ports else 0
@@ -77,7 +76,7 @@ def _has_foreign_address(node: Node, info: HostInfo) -> bool:
 
 
 def copy_remedy(seen: Observation, hosts: t.Sequence[str]) -> str:
-    """Name the copies among hosts with one node ID: they advertise the address of a running original. Else empty."""
+    """Advise how to stop the clones among hosts with one node ID. Empty unless the original runs and has the address."""
     infos = {host: seen.swarm.infos[host] for host in hosts}
     advertised = {info.address or host_of(info.state_directory.address or "") for info in infos.values()}
     if len(advertised) > 1 or not all(info.facts.addresses for info in infos.values()):
@@ -92,7 +91,7 @@ def copy_remedy(seen: Observation, hosts: t.Sequence[str]) -> str:
         unit = seen.play.for_host(host).shared.swarm_engine_service or "docker"
         path = infos[host].state_directory.path
         for argv in (["systemctl", "stop", f"{unit}.socket", f"{unit}.service"], ["mv", "-T", path, f"{path}.cloned"]):
-            commands.append(say.ad_hoc(host, shlex.join(argv)))
+            commands.append(say.ad_hoc(host, say.words(argv)))
     return say.text(
         t"Only {owners[0]} has the node's advertised address {address}, so the copy is {', '.join(copies)}. Stop the copy's "
         t"engine, and move its state directory away. Its volumes stay, and may have newer writes: {say.join(' && ', commands)}"

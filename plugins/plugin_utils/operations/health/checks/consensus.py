@@ -27,7 +27,7 @@ def check_agreement(context: Context) -> Findings:
         yield Finding(reason.code, "error", reason.message, ", ".join(hosts), remedy=remedy or reason.remedy)
     differences = disagreements(context.swarm)
     if differences and not conflicts:
-        what = f"the managers report different states: {'; '.join(differences)}"
+        what = say.text(t"the managers report different states: {say.join('; ', differences)}")
         remedy = "Check that the managers can reach each other on TCP port 2377, then run again"
         yield Finding("views_differ", "error", what, remedy=remedy)
 
@@ -37,13 +37,13 @@ def check_leader(context: Context) -> Findings:
         return
     infos = sorted(context.swarm.infos.items())
     managers = {host: info for host, info in infos if info.state_directory.role != "worker"}
-    states = "; ".join(f"{host}: {described_state(info)}" for host, info in managers.items())
-    what = f"no queried manager sees a leader ({states or 'no manager of this swarm was found'})"
+    states = say.join("; ", (say.text(t"{host}: {described_state(info)}") for host, info in managers.items()))
+    what = say.text(t"no queried manager sees a leader ({states or 'no manager of this swarm was found'})")
     yield Finding("quorum_lost", "error", what, remedy=_quorum_remedy(context, managers))
 
 
 def _quorum_remedy(context: Context, managers: HostInfos) -> str:
-    """The remedy for a lost quorum.
+    """Return the remedy for a lost quorum.
 
     Name only what can work: a start needs an intact state, and a recovery an intact manager that has peers.
     """
@@ -61,9 +61,8 @@ def _quorum_remedy(context: Context, managers: HostInfos) -> str:
         steps.append(say.text(t"start the engines: {say.module(stopped, 'swarm_engine', 'state=started')}"))
     sealed = [info.state for info in intact.values() if info.state == "locked" or info.state_directory.key == "sealed"]
     if {"locked", "daemon_down"}.intersection(sealed):
-        steps.append(f"unlock the locked managers: {UNLOCK}")
-    remedy = say.join(". Then ", steps) or "bring the other managers back"
-    remedy = remedy[0].upper() + remedy[1:]
+        steps.append(say.text(t"unlock the locked managers: {UNLOCK}"))
+    remedy = say.capitalized(say.join(". Then ", steps) or "bring the other managers back")
     if broken or is_cut or all(len(info.state_directory.managers) == 1 for info in intact.values()):
         return remedy
     return say.text(t"{remedy}. If too few are left, print the plan of a recovery: {RECOVER_QUORUM}")
@@ -94,7 +93,7 @@ def check_fault_tolerance(context: Context) -> Findings:
 
 
 def _listed_managers(context: Context) -> set[str]:
-    """The managers of the inventory, except those that are known to be in another swarm."""
+    """Return the managers of the inventory, except those that are known to be in another swarm."""
     play = context.play
     infos = context.troubles.infos
     others = {host for host, info in infos.items() if info.cluster_id and host not in context.swarm.infos}

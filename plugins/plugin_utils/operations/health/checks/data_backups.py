@@ -22,33 +22,37 @@ from ....stores.points.results import SwarmBackups
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.health.result import DataHealth, VolumeHealth
 
-_BACK_UP = "ansible-playbook quorate.swarm.backup_data"
+_BACK_UP = say.playbook("backup_data")
 
 
 def check_repository(data: DataHealth) -> Findings:
     for problem in dict.fromkeys(filter(None, (data.problem, data.record_problem))):
-        remedy = f"Check swarm_data_repository, and that the controller reaches it. If it is new, back up: {_BACK_UP}"
+        remedy = say.text(
+            t"Check swarm_data_repository, and that the controller reaches it. If it is new, back up: {_BACK_UP}"
+        )
         yield Finding("data_repository_unreadable", "error", problem.rstrip("."), remedy=remedy)
     if data.newest_failures:
-        what = f"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"
-        remedy = f"Correct that, and back up again: {_BACK_UP}"
+        what = say.text(
+            t"the newest recovery point, {data.newest_point}, is incomplete: {abridged(data.newest_failures, separator=' ')}"
+        )
+        remedy = say.text(t"Correct that, and back up again: {_BACK_UP}")
         yield Finding("recovery_point_incomplete", "error", what.rstrip("."), remedy=remedy)
 
 
 def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
     if readiness.problem and is_required:
-        what = f"it is not known which services would return: {readiness.problem.rstrip('.')}"
-        yield Finding(RECOVERY_GAP, "error", what, remedy=f"Back up the data: {_BACK_UP}")
+        what = say.text(t"it is not known which services would return: {readiness.problem.rstrip('.')}")
+        yield Finding(RECOVERY_GAP, "error", what, remedy=say.text(t"Back up the data: {_BACK_UP}"))
     for service in readiness.services:
         for gap in service.alarms:
-            what = f"after the loss of all hosts, the service {service.effect_of(gap)}: {gap.problem}"
+            what = say.text(t"after the loss of all hosts, the service {service.effect_of(gap)}: {gap.problem}")
             yield Finding(
                 RECOVERY_GAP, "error" if is_required else "warning", what, service.name, remedy=gap_remedy(service, gap)
             )
 
 
 def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: AcceptedFindings) -> t.Iterator[VolumeHealth]:
-    """The volumes for which a finding is not accepted, either for their node or for all their services."""
+    """Return the volumes for which a finding is not accepted, either for their node or for all their services."""
     for volume in volumes:
         if not any(accepted.covers(kind, subject) for subject in (volume.hostname, ", ".join(volume.services))):
             yield volume
@@ -59,17 +63,17 @@ def check_backups(data: DataHealth, accepted: AcceptedFindings, hours: float, no
     missing = [volume for volume in _unaccepted("data_backup_missing", selected, accepted) if not volume.backup]
     # The next backup is due within the limit, so new data is in no more danger than the latest changes of other data.
     if overdue := [volume for volume in missing if not (data.newest_point and _is_new(volume, hours, now))]:
-        what = f"there is no backup of {_names(overdue)}"
-        yield Finding("data_backup_missing", "error", what, remedy=f"Back up the data: {_BACK_UP}")
+        what = say.text(t"there is no backup of {_names(overdue)}")
+        yield Finding("data_backup_missing", "error", what, remedy=say.text(t"Back up the data: {_BACK_UP}"))
     elif missing:
-        what = f"there is no backup yet of the new {_names(missing)}"
-        yield Finding("data_backup_missing", "warning", what, remedy=f"Back up the data: {_BACK_UP}")
+        what = say.text(t"there is no backup yet of the new {_names(missing)}")
+        yield Finding("data_backup_missing", "warning", what, remedy=say.text(t"Back up the data: {_BACK_UP}"))
     watched = _unaccepted("data_backup_old", selected, accepted)
     ages = [((now - moment(volume.backup.time)) / 3600, volume) for volume in watched if volume.backup]
-    old = [f"{volume} ({age:.1f} hours)" for age, volume in ages if hours and age > hours]
+    old = [say.text(t"{volume} ({age:.1f} hours)") for age, volume in ages if hours and age > hours]
     if old:
-        what = f"the last backup is older than {hours:g} hours for {abridged(old)}"
-        remedy = f"Find out why no backup has run since, and make one: {_BACK_UP}"
+        what = say.text(t"the last backup is older than {hours:g} hours for {abridged(old)}")
+        remedy = say.text(t"Find out why no backup has run since, and make one: {_BACK_UP}")
         yield Finding("data_backup_old", "error", what, remedy=remedy)
 
 
@@ -82,15 +86,13 @@ def check_verifications(data: DataHealth, accepted: AcceptedFindings) -> Finding
         last = volume.verification
         if last and last.result == "failed" and not volume.skipped:
             what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
-            remedy = (
-                "Check the live data, back it up, and run: ansible-playbook quorate.swarm.verify_backup "
-                "-e verify_backup_data=true"
-            )
+            verify = say.playbook("verify_backup", {"verify_backup_data": "true"})
+            remedy = say.text(t"Check the live data, back it up, and run: {verify}")
             yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
 
 
 def check_copies(backups: SwarmBackups) -> Findings:
-    """Name the known damage, and the copies that the newest backup did not take for good."""
+    """Report known damage of the repository, and the suspect copies of the newest backup."""
     if backups.damage:
         remedy = "To see which points are affected, run quorate.swarm.list_backups"
         yield Finding("data_repository_damaged", "error", backups.damage.rstrip("."), remedy=remedy)
@@ -101,10 +103,10 @@ def check_copies(backups: SwarmBackups) -> Findings:
     for copy in point.copies:
         if copy.flaw is not Flaw.STAND_IN:
             continue
-        what = f"the copy of {point.describe(copy)} in recovery point {point.id} is suspect: {copy.suspect}"
+        what = say.text(t"the copy of {point.describe(copy)} in recovery point {point.id} is suspect: {copy.suspect}")
         remedy = say.text(
             t"A restore takes the last dump. Repair the service or its data, and back it up. To prefer the "
-            t"files: ansible-playbook quorate.swarm.backup_data {say.options({'backup_data_give_up': copy.selector})}"
+            t"files: {say.playbook('backup_data', {'backup_data_give_up': copy.selector})}"
         )
         subject = min((use.service for use in copy.uses if not use.read_only), default=copy.source)
         yield Finding("data_copy_suspect", "warning", what, subject, remedy=remedy)
@@ -113,7 +115,7 @@ def check_copies(backups: SwarmBackups) -> Findings:
 def check_kept_copies(backups: SwarmBackups) -> Findings:
     """List the kept copies by volume. The precautions share one finding, because a reboot may cause one for each volume."""
     ledger = backups.newest.ledger if backups.newest else None
-    names = {known.lineage: f"{known.data} of {known.hostname}" for known in ledger.data} if ledger else {}
+    names = {known.lineage: f"{known.data} of " + say.node(known.hostname) for known in ledger.data} if ledger else {}
     remedy = "If no data is missing, there is nothing to do. Otherwise the plan of quorate.swarm.restore_data offers each copy"
     precautions = []
     for lineage, baseline in backups.review.data.items():
@@ -123,13 +125,15 @@ def check_kept_copies(backups: SwarmBackups) -> Findings:
             if kept.is_removed:
                 continue
             if kept.is_precaution:
-                precautions.append(f"{name} in {kept.point} {expiry_of(baseline, kept)}")
+                precautions.append(say.text(t"{name} in {kept.point} {expiry_of(baseline, kept)}"))
             else:
-                losses.append(f"its copy in {kept.point} is kept {expiry_of(baseline, kept)}: {kept.reason}")
+                losses.append(say.text(t"its copy in {kept.point} is kept {expiry_of(baseline, kept)}: {kept.reason}"))
         if losses:
             yield Finding("data_copy_kept", "info", abridged(losses, separator="; "), name, remedy=remedy)
     if precautions:
-        what = f"copies from before a failed task or an omitted dump are kept: {abridged(precautions, separator='; ')}"
+        what = say.text(
+            t"copies from before a failed task or an omitted dump are kept: {abridged(precautions, separator='; ')}"
+        )
         yield Finding("data_copy_kept", "info", what, remedy=f"{remedy} with -v")
 
 
@@ -138,7 +142,9 @@ def check_selection(data: DataHealth, accepted: AcceptedFindings) -> Findings:
     volumes = _unaccepted("data_not_selected", data.volumes, accepted)
     if overlooked := [volume for volume in volumes if volume.is_overlooked]:
         remedy = "Add it to swarm_data_select, or list it in swarm_disposable_volumes"
-        yield Finding("data_not_selected", "info", f"data in use is not backed up: {_names(overlooked)}", remedy=remedy)
+        yield Finding(
+            "data_not_selected", "info", say.text(t"data in use is not backed up: {_names(overlooked)}"), remedy=remedy
+        )
 
 
 def check_lost(lost: t.Iterable[MissingData]) -> Findings:
@@ -150,10 +156,10 @@ def check_lost(lost: t.Iterable[MissingData]) -> Findings:
     for gap in lost:
         by_service[gap.service.name].append(gap)
     for name, gaps in sorted(by_service.items()):
-        selector = f"service/{name}"
+        selector = say.text(t"service/{name}")
         remedy = say.text(
-            t"Restore it: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': selector})}. "
-            t"Or give up all missing data of the service: ansible-playbook quorate.swarm.backup_data {say.options({'backup_data_give_up': selector})}"
+            t"Restore it: {say.playbook('restore_data', {'restore_data': selector})}. "
+            t"Or give up all missing data of the service: {say.playbook('backup_data', {'backup_data_give_up': selector})}"
         )
         if removed := [gap for gap in gaps if gap.removed_host]:
             remedy = removed[0].rejoin_advice

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import collections
-import shlex
 
 from .....module_utils import say
 from .....module_utils.engine.releases import defects_of
@@ -35,11 +34,11 @@ def check_unattached_containers(context: Context) -> Findings:
         errors = info.facts.unattached_containers or {}
         names = sorted(set(errors).difference(info.facts.stopped_containers or ()))
         if names:
-            quoted = "; ".join(f'{name}: "{errors[name]}"' for name in names)
-            what = (
-                f"standalone containers on overlay networks have not started, and Docker does not try again ({quoted})"
+            quoted = say.join("; ", (say.text(t'{name}: "{say.quoted(errors[name])}"') for name in names))
+            what = say.text(
+                t"standalone containers on overlay networks have not started, and Docker does not try again ({quoted})"
             )
-            start = say.ad_hoc(host, shlex.join(["docker", "start", *names]))
+            start = say.ad_hoc(host, say.words(["docker", "start", *names]))
             remedy = say.text(t"Once the node is ready and active, run: {start}")
             yield Finding("container_not_attached", "warning", what, host, remedy=remedy)
 
@@ -59,12 +58,12 @@ def check_versions(context: Context) -> Findings:
         if node.state == "ready" and node.engine_version:
             versions[node.engine_version].append(node.hostname or node.id)
     if len(versions) > 1:
-        what = "; ".join(f"engine {version} on {', '.join(names)}" for version, names in sorted(versions.items()))
-        remedy = "Upgrade all nodes to one version: ansible-playbook quorate.swarm.maintain -e maintain_engine_version=newest"
+        what = say.join("; ", (f"engine {version} on " + say.nodes(versions[version]) for version in sorted(versions)))
+        remedy = "Upgrade all nodes to one version: " + say.playbook("maintain", {"maintain_engine_version": "newest"})
         yield Finding("engines_mixed", "warning", what, remedy=remedy)
 
 
 def check_known_defects(context: Context) -> Findings:
     for defect in defects_of(context.profile):
         what = f"engine {', '.join(context.profile.engines_with(defect))}: {defect.consequence}"
-        yield Finding(defect.id, defect.severity, what, remedy=f"{defect.remedy} ({defect.source})")
+        yield Finding(defect.id, defect.severity, what, remedy=say.text(t"{defect.remedy} ({defect.source})"))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Services that pass for finished jobs, but may be servers that are down."""
+"""Check for services that look like finished jobs, but may be servers that are down."""
 
 from __future__ import annotations
 

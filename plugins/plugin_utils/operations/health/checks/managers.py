@@ -20,7 +20,7 @@ from ..context import Context
 from ..engine_trouble import CANNOT_START, described_state
 from ..votes import stale_members
 
-_RESTART = "ansible-playbook quorate.swarm.health -e health_remedy=restart"
+_RESTART = say.playbook("health", {"health_remedy": "restart"})
 
 
 def check_stale(context: Context) -> Findings:
@@ -29,9 +29,9 @@ def check_stale(context: Context) -> Findings:
         if node.id not in voters:
             continue
         voter = voters[node.id]
-        what = (
-            f"this entry is stale: {voter.name} has its raft address {node.seat} now. It cannot vote, even if Docker "
-            "lists it as reachable, but it counts as a member of the quorum"
+        what = say.text(
+            t"this entry is stale: {voter.name} has its raft address {node.seat} now. It cannot vote, even if Docker "
+            t"lists it as reachable, but it counts as a member of the quorum"
         )
         host = former_host(context, node)
         if host and host == context.hosts.get(voter.id):
@@ -44,7 +44,7 @@ def check_stale(context: Context) -> Findings:
 
 
 def former_host(context: Context, node: Node) -> str:
-    """The host that has the name and address of a node, but is now another node of this swarm or in no swarm."""
+    """Return the host that has the name and address of a node, but is now another node of this swarm or in no swarm."""
     for host, info in sorted(context.troubles.infos.items()):
         has_rejoined = host in context.swarm.infos and info.state in ("manager", "worker")
         has_left = info.state == "inactive" and not info.facts.unused_states and host not in context.troubles.diagnoses
@@ -75,8 +75,10 @@ def check_reachable(context: Context) -> Findings:
             remedy = say.text(t"Replace the entry, and make {host} a manager again: {rejoin_command(host)}")
         elif info is None and (host := _host_in_other_swarm(context, node)):
             elsewhere = context.troubles.infos[host]
-            state = f"its host {other_swarm.describe(host, elsewhere)}"
-            remedy = f"{other_swarm.way_out(host, elsewhere)}. Then make it a manager again: {rejoin_command(host)}"
+            state = say.text(t"its host {other_swarm.describe(host, elsewhere)}")
+            remedy = say.text(
+                t"{other_swarm.way_out(host, elsewhere)}. Then make it a manager again: {rejoin_command(host)}"
+            )
         what = say.text(t"the swarm cannot reach this manager ({state})")
         yield Finding("manager_unreachable", "error", what, context.name_of(node), remedy=remedy)
 
@@ -87,7 +89,7 @@ def _unreachable_remedy(context: Context, node: Node) -> str:
         None: "Start its host",
         "unreachable": "Check that the host is running and can reach the other managers",
         "failed": "Find out why the host does not answer; a frozen host needs a reboot",
-        "daemon_down": f"Start its engine: {_RESTART}",
+        "daemon_down": say.text(t"Start its engine: {_RESTART}"),
     }.get(info.state if info else None, "Check that it can reach the other managers on TCP port 2377")
     if info is None or info.is_silent:  # only the host itself can leave and join
         return say.text(t"{first}. {removal_advice(context, node)}")
@@ -102,29 +104,29 @@ def check_locked(context: Context) -> Findings:
 
 
 def _locked_remedy(context: Context, host: str) -> str:
-    """The remedy for a locked manager.
+    """Return the remedy for a locked manager.
 
     Running managers have the key in memory, but Docker gives it out only while they have a quorum.
     """
     if context.troubles.has_damaged_store(host):
         return f"Fix {CANNOT_START} first: an unlock will not help"
-    remedy = f"With the key in swarm_unlock_keys or in the escrow, run: {UNLOCK}"
+    remedy = say.text(t"With the key in swarm_unlock_keys or in the escrow, run: {UNLOCK}")
     if context.key and context.key.current_entry:
         return remedy
     if context.swarm.host:
-        return (
-            f"If you do not have the key, get it now with 'docker swarm unlock-key' on {context.swarm.host}, and restart "
-            f"no other manager before you have stored it. {remedy}"
+        return say.text(
+            t"If you do not have the key, get it now with 'docker swarm unlock-key' on {context.swarm.host}, and restart "
+            t"no other manager before you have stored it. {remedy}"
         )
     running = [name for name, info in sorted(context.swarm.infos.items()) if info.state == "quorum_lost"]
-    return f"Do not restart {', '.join(running)}, which would be locked too. {remedy}" if running else remedy
+    return say.text(t"Do not restart {', '.join(running)}, which would be locked too. {remedy}") if running else remedy
 
 
 def check_all_queried(context: Context) -> Findings:
     reachable = [node for node in quorum.managers_of(context.nodes) if node.is_reachable]
     for host, info in sorted(context.swarm.infos.items()):
         if info.is_silent and any(context.hosts.get(node.id) == host for node in reachable):
-            what = f"{info.why}, although the swarm lists it as reachable"
+            what = say.text(t"{info.why}, although the swarm lists it as reachable")
             remedy = "Repair Ansible's connection to the host, so that its disk can be checked"
             yield Finding("manager_not_asked", "warning", what, host, remedy=remedy)
     missing = [node.name for node in reachable if node.id not in context.hosts]
@@ -134,7 +136,7 @@ def check_all_queried(context: Context) -> Findings:
         is_limited = not set(play.groups.get(play.shared.swarm_managers_group, ())) <= set(play.hosts)
         action = "Include them in the run, for example in --limit" if is_limited else "Add them to the inventory"
         remedy = f"{action}: a partitioned manager reports a healthy swarm for some seconds"
-        yield Finding("manager_not_in_play", "info", what, ", ".join(missing), remedy=remedy)
+        yield Finding("manager_not_in_play", "info", what, say.join(", ", missing), remedy=remedy)
 
 
 def check_stays_down(context: Context) -> Findings:
@@ -145,7 +147,7 @@ def check_stays_down(context: Context) -> Findings:
     for node in context.nodes:
         if node.is_reachable and node.state == "down":
             what = "this manager is reachable, but the swarm lists its node as down and gives it no tasks"
-            remedy = context.fix_first(node) or f"Restart its engine: {_RESTART}"
+            remedy = context.fix_first(node) or say.text(t"Restart its engine: {_RESTART}")
             yield Finding("manager_stays_down", "error", what, context.name_of(node), remedy=remedy)
 
 
@@ -160,16 +162,11 @@ def check_addresses(context: Context) -> Findings:
             if reason.code == "address_dynamic":
                 yield from from_reasons([reason], "warning", host)
             else:
-                yield Finding(
-                    reason.code,
-                    "error",
-                    reason.message,
-                    host,
-                    remedy=say.text(t"{reason.remedy}: {move_command(host)}"),
-                )
+                remedy = say.text(t"{reason.remedy}: {move_command(host)}")
+                yield Finding(reason.code, "error", reason.message, host, remedy=remedy)
 
 
 def renumbered_hosts(context: Context) -> set[str]:
-    """The managers whose host lacks their raft address, unless the site has accepted that."""
+    """Return the managers whose host lacks their raft address, unless the site has accepted that."""
     found = [finding for finding in check_addresses(context) if finding.id == "address_not_on_host"]
     return {finding.object for finding in found if not context.accepted.covers(finding.id, finding.object)}

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import shlex
-
 from .....module_utils import say
 from .....module_utils.errors import Refused
 from .....module_utils.workloads.move_record import FINISH_MOVE, HOME, MOVE, is_being_moved
@@ -23,13 +21,16 @@ def check_unfinished_move(context: Context) -> Findings:
         move = unfinished_move(context.swarm.view)
     except Refused as error:
         yield Finding(
-            "data_move_unfinished", "error", f"the label {MOVE} is unreadable: {error.cause}", remedy=error.remedy
+            "data_move_unfinished",
+            "error",
+            say.text(t"the label {MOVE} is unreadable: {error.cause}"),
+            remedy=error.remedy,
         )
         return
     if move:
-        source, target = map(context.workloads.hostname, (move.source, move.target))
-        what = f"the move from {source} to {target} has not finished (phase: {move.phase.value})"
-        remedy = f"Unless it is still running: {FINISH_MOVE}"
+        source, target = (say.node(context.workloads.hostname(end)) for end in (move.source, move.target))
+        what = say.text(t"the move from {source} to {target} has not finished (phase: {move.phase.value})")
+        remedy = say.text(t"Unless it is still running: {FINISH_MOVE}")
         yield Finding(
             "data_move_unfinished", "error" if move.has_stopped else "warning", what, move.names, remedy=remedy
         )
@@ -38,7 +39,7 @@ def check_unfinished_move(context: Context) -> Findings:
         if is_being_moved(service["Spec"]) and service["ID"] not in recorded:
             name = service["Spec"]["Name"]
             what = "a move has stopped the service, and was given up"
-            remedy = f"Restore its data: ansible-playbook quorate.swarm.restore_data {say.options({'restore_data': f'service/{name}'})}"
+            remedy = "Restore its data: " + say.playbook("restore_data", {"restore_data": say.text(t"service/{name}")})
             yield Finding("data_move_unfinished", "error", what, name, remedy=remedy)
 
 
@@ -56,9 +57,15 @@ def check_undone_moves(context: Context) -> Findings:
         options += [f"--constraint-add={constraint}" for constraint in wanted if constraint not in service.constraints]
         if not options:  # its node has changed, which the findings on its tasks explain
             continue
-        command = shlex.join(["docker", "service", "update", *options, service.name])
-        first = "See the finding on its data first" if service.has_left else f"Run: {command}"
-        what = f"move_data has moved its data ({service.where()}), but its constraints no longer keep it there"
+        command = say.command(t"docker service update {say.words(options)} {service.name}")
+        first = "See the finding on its data first" if service.has_left else say.text(t"Run: {command}")
+        what = say.text(
+            t"move_data has moved its data ({service.where()}), but its constraints no longer keep it there"
+        )
         yield Finding(
-            "data_move_undone", "warning", what, service.name, remedy=f"{first}. Put {wanted[-1]} in its stack file"
+            "data_move_undone",
+            "warning",
+            what,
+            service.name,
+            remedy=say.text(t"{first}. Put {wanted[-1]} in its stack file"),
         )

@@ -71,7 +71,7 @@ def _problems(seen: Observation) -> list[Problem]:
 
 
 def _with_advice_to_wait(seen: Observation, problem: Problem) -> Problem:
-    """Put a harmless remedy first while the overlay networks may still be forming."""
+    """Begin the remedy with the advice to wait, if the overlay networks may still be forming."""
     started = []
     for host in problem.hosts:
         ports = seen.swarm.infos[host].facts.ports
@@ -79,12 +79,12 @@ def _with_advice_to_wait(seen: Observation, problem: Problem) -> Problem:
             started.append(host)
     if not started or problem.kind not in (network.PEER_MISSING, network.UNRESOLVED, network.UNREACHABLE):
         return problem
-    remedy = (
-        f"The engine of {abridged(started)} has only just started, so the overlay networks may not have formed yet. "
-        f"Check again in two minutes, or connect the nodes now: {BRING_NODES_BACK}"
+    remedy = say.text(
+        t"The engine of {abridged(started)} has only just started, so the overlay networks may not have formed yet. "
+        t"Check again in two minutes, or connect the nodes now: {BRING_NODES_BACK}"
     )
     if problem.kind != network.PEER_MISSING:
-        remedy += f". If that does not help: {problem.remedy}"
+        remedy += say.text(t". If that does not help: {problem.remedy}")
     return dataclasses.replace(problem, remedy=remedy)
 
 
@@ -127,10 +127,13 @@ def _by_culprit(links: t.Sequence[Link]) -> list[tuple[LinkEnd, list[Link]]]:
 
 def _blocked(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None) -> Finding:
     purpose = links[0].purpose
-    tests = [f"{link.source.name} to {link.target.name} at {link.target.address} ({link.error})" for link in links]
+    tests = [
+        say.text(t"{link.source.name} to {link.target.name} at {link.target.address} ({say.quoted(link.error)})")
+        for link in links
+    ]
     ports = " and ".join(sorted({f"{link.port}/{link.protocol}" for link in links}))
     symptom = f"no packet crosses the overlay network ({ports})" if purpose == OVERLAY else f"port {ports} is blocked"
-    what = f"{symptom} from {abridged(tests, _MOST_LISTED)}: {_CONSEQUENCES[purpose]}"
+    what = say.text(t"{symptom} from {abridged(tests, _MOST_LISTED)}: {_CONSEQUENCES[purpose]}")
     is_raft = purpose == CLUSTER and any(link.source.is_manager for link in links)
     severity = "error" if is_raft else "warning"
     return Finding(
@@ -152,7 +155,7 @@ def _link_remedy(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | 
 
 
 def _opening(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None) -> str:
-    """The remedy that opens a port in the firewall.
+    """Return the remedy that opens a port in the firewall.
 
     It names the addresses, because VXLAN is not authenticated and must not be open to everybody.
     """
@@ -161,14 +164,15 @@ def _opening(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None
     ends = [*filter(None, [culprit]), *(end for link in links[:_MOST_LISTED] for end in (link.source, link.target))]
     addresses = list(dict.fromkeys(end.address or end.name for end in ends))
     last = "the other nodes" if len(links) > _MOST_LISTED else addresses.pop()
-    return f"Allow {ports} between {', '.join(addresses)} and {last}, {IN_FIREWALLS}"
+    return say.text(t"Allow {ports} between {say.join(', ', addresses)} and {last}, {IN_FIREWALLS}")
 
 
 def check_ingress(context: Context) -> Findings:
     networks = context.swarm.view.facts.networks
     if networks is not None and all(listed.ingress is False for listed in networks):
         what = "the swarm has no ingress network, so services cannot publish ports through the routing mesh"
-        remedy = f"Create it on {context.swarm.host}: docker network create --driver overlay --ingress ingress"
+        create = say.command("docker network create --driver overlay --ingress ingress")
+        remedy = f"Create it on {context.swarm.host}: " + create
         yield Finding("ingress_missing", "warning", what, remedy=remedy)
 
 

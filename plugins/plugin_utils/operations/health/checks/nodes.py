@@ -35,7 +35,7 @@ def check_workers_queried(context: Context) -> Findings:
     for node in context.nodes:
         info = context.info_of(node)
         if node.state == "ready" and not node.manager and info and info.is_silent and not info.has_full_disk:
-            what = f"{info.why}, although the swarm lists it as ready"
+            what = say.text(t"{info.why}, although the swarm lists it as ready")
             remedy = "Check the host and Ansible's connection to it, so that its disk and its tasks can be checked"
             yield Finding("worker_not_asked", "warning", what, context.name_of(node), remedy=remedy)
 
@@ -46,7 +46,9 @@ def check_removed(context: Context) -> Findings:
     for host, info in sorted(context.swarm.infos.items()):
         if listed and info.node_id and info.node_id not in listed and info.state != "manager":
             what = f"the host still has the state of node {info.node_id}, which the swarm does not list"
-            remedy = f"If it is retired, take it out of the inventory. Otherwise join it again: {BRING_NODES_BACK}"
+            remedy = say.text(
+                t"If it is retired, take it out of the inventory. Otherwise join it again: {BRING_NODES_BACK}"
+            )
             yield Finding("node_removed", "warning", what, host, remedy=remedy)
 
 
@@ -57,7 +59,7 @@ def check_states(context: Context) -> Findings:
         name = context.name_of(node)
         if node.manager and context.options.managers_drained and node.availability != "drain":
             what = f"the manager can run tasks, because its availability is {node.availability}"
-            remedy = f"Drain the managers: ansible-playbook quorate.swarm.drain_managers{context.limit}"
+            remedy = say.text(t"Drain the managers: {context.limited(say.playbook('drain_managers'))}")
             yield Finding("manager_runs_tasks", "warning", what, name, remedy=remedy)
         if node.state == "unknown" and (node.is_reachable or not node.manager):  # otherwise it is manager_unreachable
             remedy = say.text(
@@ -73,22 +75,24 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Co
     what = f"this {node.role} is {node.state}"
     if is_replaced or node.role == "manager":
         evidence = "another node has its host name now" if is_replaced else "it is not a member of the quorum"
-        what = f"{what}, and {evidence}: the entry is stale"
+        what = say.text(t"{what}, and {evidence}: the entry is stale")
         return Finding("dead_entry", "warning", what, node.name, remedy=removal_advice(context, node, "Remove it"))
     info = context.info_of(node)
     if info and info.state == "pending":
-        what = f"{what} ({described_state(info)})"
+        what = say.text(t"{what} ({described_state(info)})")
     if context.fix_first(node):
         remedy = context.fix_first(node)
     elif context.hosts.get(node.id) in cut_off:
         remedy = "Fix cluster_port_blocked"
     elif info and info.state == "pending":
-        remedy = f"Reconnect it: {BRING_NODES_BACK}"
+        remedy = say.text(t"Reconnect it: {BRING_NODES_BACK}")
     elif info and info.state == "worker" and info.facts.symptoms and info.facts.symptoms.engine_disabled:
         remedy = "This run may have just started its engine through the socket. Fix engine_disabled, and check again"
     elif info and info.state == "worker":
         restart = say.module(context.name_of(node), "swarm_engine", "state=restarted")
-        remedy = f"Its engine is running. If it can reach the managers on TCP port 2377, restart it: {restart}"
+        remedy = say.text(
+            t"Its engine is running. If it can reach the managers on TCP port 2377, restart it: {restart}"
+        )
     elif info and info.state == "daemon_down":
         remedy = say.text(t"Start its engine: {say.module(context.name_of(node), 'swarm_engine', 'state=started')}")
     elif info is None and (host := former_host(context, node)):

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from .....module_utils import say
@@ -60,8 +59,8 @@ def _guarded_volumes(context: Context) -> Findings:
             what = f"these volumes cannot be mounted until a restore brings their data: {', '.join(storage.guarded)}"
             data = ",".join(f"volume/{name}" for name in storage.guarded)
             remedy = say.text(
-                t"Unless the restore is still running, run it again, or run: ansible-playbook quorate.swarm.restore_data "
-                t"{say.options({'restore_data': data})}. To give up that data: {CANCEL}"
+                t"Unless the restore is still running, run it again, or run: "
+                t"{say.playbook('restore_data', {'restore_data': data})}. To give up that data: {CANCEL}"
             )
             yield Finding(*_OWN_IDS[RESTORING], what, host, remedy=remedy)
 
@@ -84,7 +83,7 @@ def _changes_of(spec: Json) -> Findings:
 
 
 def _holds(context: Context) -> Findings:
-    """One finding for each node, because its holds are released together."""
+    """Report held tasks in one finding for each node, because its holds are released together."""
     specs = [service["Spec"] for service in context.workloads.services]
     labelled = [(f"service {spec['Name']}", spec.get("Labels")) for spec in specs]
     labelled += [("the node itself", node.labels) for node in context.nodes]
@@ -99,13 +98,13 @@ def _holds(context: Context) -> Findings:
         release = say.module(context.swarm.host or "MANAGER", "swarm_hold", f"node={node_id} state=absent")
         remedy = say.text(t"If that operation was interrupted, run it again, or bring the node back and run: {release}")
         if any(hold.move for hold in holds.values()):
-            remedy = f"A move of data needs the hold. Unless it is still running: {FINISH_MOVE}"
-        yield Finding(*_OWN_IDS[HOLD], what, context.workloads.hostname(node_id), remedy=remedy)
+            remedy = say.text(t"A move of data needs the hold. Unless it is still running: {FINISH_MOVE}")
+        yield Finding(*_OWN_IDS[HOLD], what, say.node(context.workloads.hostname(node_id)), remedy=remedy)
 
 
 def _parked(spec: Json) -> tuple[str, str]:
     what = "the service is parked after a restore or recovery, which can keep its tasks from starting"
-    return what, f"Release it: {BRING_NODES_BACK}"
+    return what, say.text(t"Release it: {BRING_NODES_BACK}")
 
 
 def _describe_placement(spec: Json) -> tuple[str, str]:
@@ -117,15 +116,11 @@ def _describe_restore(spec: Json) -> tuple[str, str]:
     what = "restore_data has stopped the service and has not finished, so its data may be half restored"
     kind = "image" if recorded_choice(spec) == IMAGE_ONLY else "service"
     in_place = options_to_finish(spec)
-    options = in_place or say.options({"restore_data": f"{kind}/{spec['Name']}"})
-    options += say.text(t" {say.options({'swarm_recovery_point': restored_point(spec)})}")
+    options = in_place or say.options({"restore_data": say.text(t"{kind}/{spec['Name']}")})
+    point = say.options({"swarm_recovery_point": restored_point(spec)})
+    again = say.command(t"{say.playbook('restore_data')} {options} {point}")
     cancel = "Or, unless overwriting has begun, cancel it" if in_place else "Or cancel it"
-    return what, (
-        say.text(
-            t"Unless it is still running, run it again: ansible-playbook quorate.swarm.restore_data {options}. "
-            t"{cancel}: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true"
-        )
-    )
+    return what, say.text(t"Unless it is still running, run it again: {again}. {cancel}: {CANCEL}")
 
 
 def _describe_drain(spec: Json) -> tuple[str, str]:
@@ -145,18 +140,15 @@ def _describe_scaling(spec: Json) -> tuple[str, str]:
 
 
 def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
-    command = shlex.join(["docker", "service", "update", *options, "--label-rm", label, spec["Name"]])
-    return f"If that run was interrupted, run: {command}"
+    command = say.command(t"docker service update {say.words([*options, '--label-rm', label, spec['Name']])}")
+    return say.text(t"If that run was interrupted, run: {command}")
 
 
 def _unstarted(spec: Json) -> tuple[str, str]:
-    command = say.text(
-        t"ansible-playbook quorate.swarm.replay -e swarm_archive=ARCHIVE {say.options({'replay_only': f'service/{spec["Name"]}'})} "
-        t"-e replay_start=true"
-    )
-    return "replay has created the service, and has not started it", say.text(
-        t"Once its data is in place, run: {command}"
-    )
+    what = "replay has created the service, and has not started it"
+    only = say.text(t"service/{spec['Name']}")
+    replay = say.playbook("replay", {"swarm_archive": "ARCHIVE", "replay_only": only, "replay_start": "true"})
+    return what, say.text(t"Once its data is in place, run: {replay}")
 
 
 #: For each label but that of holds, what is wrong with a service that has it, and the remedy.

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
+from .....module_utils import say
 from .....module_utils.engine.services.placement import qualifies
 from .....module_utils.listing import abridged
 from .....module_utils.workloads.impact import Effect, unpinned
@@ -24,7 +24,7 @@ _STUCK_SECONDS = 60
 
 
 def check_stuck_tasks(context: Context) -> Findings:
-    """Updates and jobs that cannot finish. A service that lacks tasks is a problem of applications/tasks.py."""
+    """Report updates and jobs that cannot finish. A service that lacks tasks is a problem of applications/tasks.py."""
     stuck = collections.defaultdict(list)
     for problem in context.swarm.view.facts.task_problems or ():
         if problem.seconds >= _STUCK_SECONDS:
@@ -34,7 +34,7 @@ def check_stuck_tasks(context: Context) -> Findings:
             continue
         if service.is_job or (service.running or 0) >= (service.desired or 0):
             causes = task_causes.describe(context, stuck[service.id])
-            what = f"the {'job' if service.is_job else 'update'} cannot finish: {causes}"
+            what = say.text(t"the {'job' if service.is_job else 'update'} cannot finish: {causes}")
             remedy = task_causes.remedy(context, service, stuck[service.id][0])
             yield Finding("tasks_stuck", "warning", what, service.name, remedy=remedy)
 
@@ -63,9 +63,9 @@ def check_global_services(context: Context) -> Findings:
         if not former or overrides_of(spec):  # a temporary change has its own finding
             continue
         names = abridged(sorted(node_name(context, node_id) for node_id in former))
-        what = f"no node can run this global service, which ran on {names}"
+        what = say.text(t"no node can run this global service, which ran on {names}")
         if any(place.node.id in former and qualifies(place, spec["TaskTemplate"]) for place in active):
-            remedy = f"Its node is not ready. Start that host, and run: {BRING_NODES_BACK}"
+            remedy = say.text(t"Its node is not ready. Start that host, and run: {BRING_NODES_BACK}")
             yield Finding(tasks.BELOW_REPLICAS, "error", what, spec["Name"], remedy=remedy)
         else:
             remedy = "Unless you have stopped it on purpose, make its node active, and let it meet the constraints"
@@ -87,11 +87,13 @@ def check_local_data(context: Context) -> Findings:
         by_service[effect.service_id].append(effect)
     for service_id, effects in sorted(by_service.items(), key=lambda item: item[1][0].service):
         service = DataService.of(context, service_id)
-        in_use = "; ".join(f"{', '.join(map(str, effect.data))} on {effect.node}" for effect in effects)
+        in_use = say.join("; ", (f"{', '.join(map(str, used.data))} on " + say.node(used.node) for used in effects))
         locations = (service.where() if service else "") or in_use
-        what = f"the service has local data ({locations}), and Swarm may restart it on another node without that data"
+        what = say.text(
+            t"the service has local data ({locations}), and Swarm may restart it on another node without that data"
+        )
         pin = _pin_advice(service, effects)
-        remedy = f"{pin}. Or list the volumes in swarm_shared_volumes or swarm_disposable_volumes"
+        remedy = say.text(t"{pin}. Or list the volumes in swarm_shared_volumes or swarm_disposable_volumes")
         yield Finding("service_unpinned", "warning", what, effects[0].service, remedy=remedy)
 
 
@@ -108,4 +110,4 @@ def _pin_advice(service: DataService | None, effects: t.Sequence[Effect]) -> str
         return "Split it into one pinned service per node"
     if not service.only_home:
         return "Find out which node has its current data, and pin it there"
-    return f"Pin it: docker service update {service.pin_option()} {shlex.quote(service.name)}"
+    return "Pin it: " + say.command(t"docker service update {service.pin_option()} {service.name}")

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import collections
-import shlex
 import typing as t
 
 from .....module_utils import say
@@ -37,7 +36,7 @@ def check_revived_containers(seen: Observation) -> Findings:
                 service = seen.specs[task.service_id]["Name"]
                 container = f"{service}.{task.slot or task.node_id}.{task.id}"
                 what = f"the container of an ended task runs on {host}, and may write to the same data as its successor"
-                stop = say.ad_hoc(host, shlex.join(["docker", "stop", container]))
+                stop = say.ad_hoc(host, say.command(t"docker stop {container}"))
                 remedy = say.text(t"Find out what has started it again. Stop the container: {stop}")
                 yield Finding("ended_task_running", "error", what, service, remedy=remedy)
 
@@ -57,12 +56,12 @@ def check_crashes(seen: Observation) -> Findings:
             )
             if any(crash.status == 0 for crash in crashes):
                 what += "; status 0 follows a failed health check"
-            remedy = f"Read the application's log: docker service logs --tail 50 {shlex.quote(service)}"
+            remedy = "Read the application's log: " + say.command(t"docker service logs --tail 50 {service}")
             yield Finding("tasks_keep_crashing", "warning", what, service, remedy=remedy)
 
 
 def _crashes(seen: Observation) -> dict[str, list[Crash]]:
-    """The recent crashes, by service ID. A container that Swarm or the stop of an engine has ended does not count."""
+    """Return the recent crashes, by service ID. A container that Swarm or the stop of an engine has ended does not count."""
     exited = {task.id: task.service_id for task in seen.history if task.state in ("failed", "complete")}
     found = collections.defaultdict(list)
     for facts in (info.facts for info in seen.swarm.infos.values()):
@@ -111,14 +110,14 @@ def check_volume_options(seen: Observation) -> Findings:
 
 
 def _other_origins(seen: Observation, service_id: str, wanted: t.Mapping[str, str]) -> t.Iterator[str]:
-    """A phrase for each volume of a current task that has its data elsewhere than the service asks."""
+    """Describe each volume of a current task that uses other storage than the service specifies."""
     hosts = {seen.hosts.get(task.node_id, "") for task in seen.workloads.active_tasks[service_id]}
     for host in sorted(hosts & seen.storage.keys()):
         symptoms = seen.swarm.infos[host].facts.symptoms
         for volume, origin in sorted(wanted.items()):
             if symptoms and volume in seen.storage[host].volumes and symptoms.volume_origins.get(volume) != origin:
                 actual = symptoms.volume_origins.get(volume, "the node's own disk")
-                yield f"{volume} on {host} uses {actual} instead of {origin}"
+                yield say.text(t"{volume} on {host} uses {actual} instead of {origin}")
 
 
 def check_updates(seen: Observation) -> Findings:
@@ -129,15 +128,14 @@ def check_updates(seen: Observation) -> Findings:
         spec = service["Spec"]
         state = update_state(service)
         name = spec["Name"]
-        quoted = shlex.quote(spec["Name"])
         if state in ("paused", "rollback_paused"):
             what = f"its {'update' if state == 'paused' else 'rollback'} is paused, because a new task has failed"
             remedy = "Correct the cause, and deploy again"
             if state == "paused":
                 remedy += (
                     ". Or, if your own deployment began the update, and the previous version is pinned to any local "
-                    f"data too: docker service rollback {quoted}"
-                )
+                    "data too: "
+                ) + say.command(t"docker service rollback {name}")
             yield Finding("update_paused", "warning", what, name, remedy=remedy)
         if (spec.get("UpdateConfig") or {}).get("Order") != "start-first":
             continue

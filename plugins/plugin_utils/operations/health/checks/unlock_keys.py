@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from .....module_utils import say
 from .....module_utils.moment import days_since
 from ....framework.keys.rotation import ROTATE_KEY, STORE_KEY
 from ....swarm.health.finding import Finding, Findings
@@ -17,14 +18,18 @@ def check_escrowed(context: Context) -> Findings:
     key = context.key
     if key is None:
         what = "autolock is on, but without an escrow there is no way to check that the unlock key is stored"
-        remedy = f"Set swarm_escrow_file or swarm_escrow_program in the inventory, and store the key: {STORE_KEY}"
+        remedy = say.text(
+            t"Set swarm_escrow_file or swarm_escrow_program in the inventory, and store the key: {STORE_KEY}"
+        )
         yield Finding("escrow_not_configured", "info", what, remedy=remedy)
     elif not key.unlock_key_fingerprint:
-        what = f"could not check whether the unlock key is in the escrow: {key.msg or 'no answer'}"
+        what = say.text(t"could not check whether the unlock key is in the escrow: {key.msg or 'no answer'}")
         yield Finding("unlock_key_unchecked", "warning", what, remedy="Fix this, then run again")
     elif key.current_entry is None:
-        what = f"the current unlock key {key.unlock_key_fingerprint} is not in the escrow: managers that restart may stay locked"
-        yield Finding("unlock_key_not_in_escrow", "error", what, remedy=f"Store it: {STORE_KEY}")
+        what = say.text(
+            t"the current unlock key {say.key(key.unlock_key_fingerprint)} is not in the escrow: managers that restart may stay locked"
+        )
+        yield Finding("unlock_key_not_in_escrow", "error", what, remedy=say.text(t"Store it: {STORE_KEY}"))
 
 
 def check_age(context: Context) -> Findings:
@@ -35,5 +40,5 @@ def check_age(context: Context) -> Findings:
     limit = context.options.trust_days
     if 0 < limit < age:
         what = f"the unlock key has been in the escrow for {age:.1f} days; the limit is {limit:g} days"
-        remedy = f"Rotate it: {ROTATE_KEY}{context.limit}"
+        remedy = say.text(t"Rotate it: {context.limited(ROTATE_KEY)}")
         yield Finding("unlock_key_old", "warning", what, remedy=remedy)

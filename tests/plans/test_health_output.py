@@ -11,6 +11,7 @@ from unittest import mock
 import pytest
 from cases import BLUE, KEY, RED
 from interpreter import Run
+from remedies.findings import change_facts
 from remedies.user import User
 from simulated.call import Failed
 from simulated_modules import MODULES
@@ -90,3 +91,20 @@ def test_a_command_without_a_plan_keeps_to_the_swarm_of_its_finding(user):
     user.world.add_swarm(BLUE, ["b1"])
     limits = re.findall(r"drain_managers --limit ([\w,]+)", user.run("health", health_managers_drained=True).output)
     assert sorted(limits) == ["b1", "m1,m2,m3,w1"]
+
+
+def test_equal_findings_of_several_hosts_share_a_line_also_with_a_limit(user):
+    user.world.add_swarm(BLUE, ["b1"])
+    output = user.run("health", health_managers_drained=True).output
+    assert f"WARNING swarm {RED}: manager_runs_tasks (m1, m2, m3): " in output
+
+
+def test_findings_whose_commands_differ_only_in_their_host_share_a_line(user):
+    def disable_engine(call, facts):
+        facts["symptoms"] = {"engine_disabled": True}
+
+    with mock.patch.dict(MODULES):
+        change_facts(disable_engine)
+        (line,) = (line for line in user.run("health").output.splitlines() if "engine_disabled" in line)
+    assert line.startswith("WARNING engine_disabled (m1, m2, m3, w1): ")
+    assert "For m1, and likewise for the others: Enable it: ansible m1 --become -a " in line

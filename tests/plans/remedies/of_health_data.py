@@ -353,7 +353,7 @@ def interrupt_a_restore(user):
 
 
 @cures("data_restore_unfinished", OVERRIDES, "Unless it is still running, run it again")
-@cures("data_restore_unfinished", OVERRIDES, " -e swarm_recovery_point={}", is_in_remedy=False)
+@cures("data_restore_unfinished", OVERRIDES, "quorate.swarm.restore_data {} {}", is_in_remedy=False)
 def a_restore_is_finished(user):
     interrupt_a_restore(user)
     paste(user, (yield))

@@ -15,7 +15,7 @@ BELOW = "service_below_replicas"
 
 _UPDATES = "test_health_commands.py::test_each_update_cures_its_finding"
 cured_in(_UPDATES, "service_unpinned", CHECKS + "services.py", "Pin it: ")
-cured_in(_UPDATES, "data_move_undone", CHECKS + "moves.py", "in its stack file")
+cured_in(_UPDATES, "data_move_undone", CHECKS + "moves.py", "in its stack file", "docker service update")
 cured_in(
     _UPDATES,
     "service_purpose_unclear",
@@ -99,4 +99,5 @@ tested_by(
     "tests/scenarios/test_other_content.py::test_readers_get_their_chosen_backup_and_are_not_left_on_an_empty_path",
     APPLICATIONS + "readers.py",
     "list the path in swarm_shared_volumes",
+    "--constraint-add",
 )

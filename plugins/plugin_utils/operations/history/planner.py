@@ -239,9 +239,8 @@ def _notes(play: Play, host: str, log: HistoryResult) -> t.Iterator[str]:
     )
     removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
     if removals:
-        yield "To undo the last removal: " + _for_log(
-            play, host, say.playbook("bring_back", {"bring_back": _last_removed(removals)})
-        )
+        removed = {"bring_back": _last_removed(removals)}
+        yield say.text(t"To undo the last removal: {_for_log(play, host, say.playbook('bring_back', removed))}")
     if log.missing:
         yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
     if log.sealed:

@@ -183,11 +183,15 @@ class DataService:
             cause += f", because its host name is {node.hostname}"
         if labels := self._missing_labels(node, unmet):
             options = say.words(word for name, value in labels.items() for word in ("--label-add", f"{name}={value}"))
-            return cause + ". Run: " + say.command(t"docker node update {options} {_argument(self.seen, node)}")
+            return say.text(t"{cause}. Run: ") + say.command(
+                t"docker node update {options} {_argument(self.seen, node)}"
+            )
         if not self.only_home:
             return say.text(t"{cause}. Change the node or the constraint so that only the nodes with its data match")
         options = say.words(word for constraint in unmet for word in ("--constraint-rm", constraint))
-        return cause + ". Run: " + say.command(t"docker service update {self.pin_option()} {options} {self.name}")
+        return say.text(t"{cause}. Run: ") + say.command(
+            t"docker service update {self.pin_option()} {options} {self.name}"
+        )
 
     def _missing_labels(self, node: Node, unmet: t.Sequence[str]) -> dict[str, str]:
         """Return the labels that satisfy these constraints, unless there are none or they would evict other tasks."""

@@ -43,10 +43,9 @@ def check_replaced_swarm(context: Context) -> Findings:
         f"this swarm was created at {created}, and before that {host} was a manager of swarm "
         f"{former.manifest.cluster.id}, whose newest archive is {former.path} on {former.host}"
     )
-    restore = say.command(t"{former.command(host)} {say.options({'restore_allow_other_cluster': 'true'})}")
-    remedy = say.text(
-        t"If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: {restore}"
-    )
+    remedy = (
+        "If the new swarm is intended, back it up. Otherwise, to see the plan for restoring the earlier one, run: "
+    ) + say.command(t"{former.command(host)} {say.options({'restore_allow_other_cluster': 'true'})}")
     is_adopted = newest_archive(context.archives, context.play.now) is not None
     yield Finding("swarm_replaced", "info" if is_adopted else "warning", what, host, remedy=remedy)
 
@@ -58,8 +57,11 @@ def check_workers(context: Context) -> Findings:
         archives = info.facts.held_state.archives if info.facts.held_state else []
         if archives and (info.node_id in workers or (not context.nodes and info.state == "worker")):
             what = f"this worker has archives with the swarm's secrets: {abridged([archive.path for archive in archives], 3)}"
-            move = say.playbook("remove_node", {"remove_node_node": host, "remove_node_archives_only": "true"})
-            remedy = say.text(t"If it was a manager, move them to a manager: {move}. Otherwise delete them")
+            variables = {"remove_node_node": host, "remove_node_archives_only": "true"}
+            remedy = say.text(
+                t"If it was a manager, move them to a manager: {say.playbook('remove_node', variables)}. "
+                t"Otherwise delete them"
+            )
             yield Finding("archives_on_worker", "error", what, host, remedy=remedy)
 
 

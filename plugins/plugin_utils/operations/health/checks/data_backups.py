@@ -86,8 +86,9 @@ def check_verifications(data: DataHealth, accepted: AcceptedFindings) -> Finding
         last = volume.verification
         if last and last.result == "failed" and not volume.skipped:
             what = f"its copy in recovery point {last.point} failed the verification of {last.time}"
-            verify = say.playbook("verify_backup", {"verify_backup_data": "true"})
-            remedy = say.text(t"Check the live data, back it up, and run: {verify}")
+            remedy = "Check the live data, back it up, and run: " + say.playbook(
+                "verify_backup", {"verify_backup_data": "true"}
+            )
             yield Finding("data_verification_failed", "error", what, str(volume), remedy=remedy)
 
 

@@ -59,5 +59,6 @@ def _snapshot_remedy(context: Context) -> str:
     limit = context.cluster.spec.task_history_limit if context.cluster else None
     if limit is None or 0 <= limit <= _DEFAULT_TASK_HISTORY:  # a negative limit keeps all tasks
         return remedy
-    shorten = say.command(t"docker swarm update --task-history-limit {_DEFAULT_TASK_HISTORY}")
-    return say.text(t"{remedy}. Also shorten the task history: {shorten}")
+    return say.text(t"{remedy}. Also shorten the task history: ") + say.command(
+        t"docker swarm update --task-history-limit {_DEFAULT_TASK_HISTORY}"
+    )

@@ -171,8 +171,9 @@ def check_ingress(context: Context) -> Findings:
     networks = context.swarm.view.facts.networks
     if networks is not None and all(listed.ingress is False for listed in networks):
         what = "the swarm has no ingress network, so services cannot publish ports through the routing mesh"
-        create = say.command("docker network create --driver overlay --ingress ingress")
-        remedy = f"Create it on {context.swarm.host}: " + create
+        remedy = f"Create it on {context.swarm.host}: " + say.command(
+            "docker network create --driver overlay --ingress ingress"
+        )
         yield Finding("ingress_missing", "warning", what, remedy=remedy)
 
 

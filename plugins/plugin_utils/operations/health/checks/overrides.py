@@ -140,8 +140,9 @@ def _describe_scaling(spec: Json) -> tuple[str, str]:
 
 
 def _undo_remedy(spec: Json, label: str, options: t.Sequence[str]) -> str:
-    command = say.command(t"docker service update {say.words([*options, '--label-rm', label, spec['Name']])}")
-    return say.text(t"If that run was interrupted, run: {command}")
+    return "If that run was interrupted, run: " + say.command(
+        t"docker service update {say.words([*options, '--label-rm', label, spec['Name']])}"
+    )
 
 
 def _unstarted(spec: Json) -> tuple[str, str]:

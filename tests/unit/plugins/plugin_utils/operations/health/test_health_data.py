@@ -8,8 +8,12 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.message import Kind, kind_of, walk
 from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.printed_messages import PrintedMessages
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.lines import brief_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.health import planner as health
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.report import planner as report
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Flaw, SavedImage
@@ -23,7 +27,12 @@ from ansible_collections.quorate.swarm.tests.unit.workloads import database, run
 
 BACKED_UP = point(copy("data", use()))
 READY = Readiness("blue", POINT)
-HEALTHY = {"cluster_id": "blue", "host": "m1", "summary": "swarm blue: healthy; leader m1"}
+HEALTHY = {
+    "cluster_id": "blue",
+    "host": "m1",
+    "quorum": {"managers": 1, "reachable": 1, "can_lose": 0},
+    "members": [{"node_id": "id-m1", "host": "m1", "hostname": "m1", "leader": True}],
+}
 
 
 def judged(
@@ -63,13 +72,13 @@ def verification(result, node="id-m1", time="2026-01-31T02:30:00Z"):
     return Verified(node, "m1", "volume", "data", time, POINT, result)
 
 
-def page_rows(result):
+def page_rows(result, title="Application data"):
     page = (
         report.plan(play({"m1": {}}, task_results={"health_result": {"m1": encode(result)}}, directory="/srv/www"))
         .pages[0]
         .page
     )
-    (section,) = (each for each in page.cards[0].sections if each.title == "Application data")
+    (section,) = (each for each in page.cards[0].sections if each.title == title)
     return [[cell.text for cell in row] for row in section.tables[0].rows]
 
 
@@ -91,7 +100,8 @@ def test_a_recent_backup_is_shown_everywhere():
 def test_selected_data_without_a_backup():
     result = judged()
     assert findings(result) == [("recovery_gap", "error"), ("data_backup_missing", "error")]
-    assert (result.worst, result.swarms[0].summary) == ("error", "swarm blue: 2 errors; leader m1")
+    assert result.worst == "error"
+    assert result.swarms[0].summary == "swarm blue: 2 errors; 1 of 1 managers reachable, 0 may fail, leader m1"
     assert page_rows(result) == [["m1", "data", "db", "✕ none", "none", ""]]
     assert judged(swarm_accepted_findings=["data_backup_missing"], swarm_require_readiness=False).worst is None
 
@@ -204,8 +214,26 @@ def test_the_archive_of_a_point_counts(archive_point, hours, expected):
 )
 def test_a_saved_image_is_offered_if_it_would_start_the_service(error, tag, limitation, is_offered):
     saved = point(copy("data", use()), images=[SavedImage("sha256:1", "s", 1, [tag], ["db"], ["id-m1"], limitation)])
-    (finding,) = judged(saved, earlier=earlier_error("service_below_replicas", error, "db")).swarms[0].findings
+    (finding,) = (
+        judged(saved, earlier=earlier_error("service_below_replicas", say.quoted(error), "db")).swarms[0].findings
+    )
     assert ("quorate.swarm.restore_data -e restore_data=image/db" in finding.remedy) is is_offered
+
+
+def test_the_commands_on_the_page_can_still_get_the_options_of_the_run():
+    remedies = [row[-1] for row in page_rows(judged(), "Findings")]
+    playbooks = [part for remedy in remedies for part in walk(remedy) if kind_of(part) is Kind.PLAYBOOK]
+    assert playbooks == ["ansible-playbook quorate.swarm.backup_data"] * 2
+
+
+@pytest.mark.parametrize("swarms", [1, 2])
+def test_a_failure_counts_as_printed_in_the_brief_and_in_the_full_report(swarms):
+    result = judged()
+    result.swarms += [dataclasses.replace(result.swarms[0], cluster_id="red")][: swarms - 1]
+    reported = health.report(play({"m1": {}}, task_results={"result": {"m1": encode(result)}}))
+    assert len(reported.failures) == 2 * swarms
+    for lines in (reported.lines, [brief for line in reported.lines for brief in brief_of(line)]):
+        assert all(failure in PrintedMessages(lines) for failure in reported.failures)
 
 
 def test_a_suspect_copy_and_known_damage_are_named():

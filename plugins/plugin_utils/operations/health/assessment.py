@@ -144,12 +144,9 @@ def _idle_services(context: Context) -> dict[str, str]:
     return idle
 
 
-def with_findings(
-    play: Play, swarm: SwarmHealth, more: t.Iterable[Finding], without: t.Container[Finding] = ()
-) -> SwarmHealth:
-    """Add the findings of a later check, and drop those that it has outdated."""
-    earlier = [finding for finding in swarm.findings if finding not in without]
-    findings = _reported(play, swarm.cluster_id, swarm.members, [*earlier, *more])
+def with_findings(play: Play, swarm: SwarmHealth, found: t.Iterable[Finding]) -> SwarmHealth:
+    """Replace the findings of a swarm after a later check."""
+    findings = _reported(play, swarm.cluster_id, swarm.members, found)
     summary = _summary(swarm.cluster_id, findings, swarm.quorum, swarm.members)
     return dataclasses.replace(
         swarm, findings=findings, worst=findings[0].severity if findings else None, summary=summary

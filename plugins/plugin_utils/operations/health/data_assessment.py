@@ -71,12 +71,7 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
     # A pin would tie such a service to its empty volume.
     emptied = {finding.object for finding in findings if finding.id == "data_lost"}
     earlier = [finding for finding in earlier if finding.id != "service_unpinned" or finding.object not in emptied]
-    return with_findings(
-        play,
-        dataclasses.replace(health, data=data, readiness=readiness),
-        [*earlier, *findings],
-        without=set(health.findings),
-    )
+    return with_findings(play, dataclasses.replace(health, data=data, readiness=readiness), [*earlier, *findings])
 
 
 def _of_repository(backups: SwarmBackups, now: float) -> DataHealth:

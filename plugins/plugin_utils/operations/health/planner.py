@@ -416,10 +416,8 @@ def _stray_line(other: StrayHost, swarms: t.Sequence[SwarmHealth], managers: t.C
         )
     else:
         remedy = "If it was a manager, its vote is lost, and it cannot join before quorum_lost is fixed"
-    return say.with_severity(
-        t"WARNING host {other.host}: {IN_NO_SWARM}{data_root}. {CHECK_MOUNT}. {remedy}.",
-        Severity.WARNING,
-    )
+    advice = say.text(t"{CHECK_MOUNT}. {remedy}")
+    return say.with_severity(t"WARNING host {other.host}: {IN_NO_SWARM}{data_root}. {advice}.", Severity.WARNING)
 
 
 def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str], label: str = "") -> list[str]:
@@ -493,11 +491,8 @@ def remedy(play: Play) -> RemedyPlan:
         try:
             play.adopt_settings(hosts, must_agree=bool(steps))
             if steps and play.lacks_confirmation(hosts):
-                raise Refused(
-                    "repair its managers",
-                    "that is not confirmed for this swarm",
-                    "To see its plan, limit a run to its hosts",
-                )
+                cause = "that is not confirmed for this swarm"
+                raise Refused("repair its managers", cause, "To see its plan, limit a run to its hosts")
         except Refused as error:
             repairs.left_out.append(say.text(t"{say.swarm_label(swarm.cluster_id)}{error}"))
             continue

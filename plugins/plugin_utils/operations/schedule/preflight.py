@@ -64,14 +64,10 @@ class PreflightFindings:
     problem: str = ""  #: with its remedy
     notes: list[str] = dataclasses.field(default_factory=list)
     fingerprints: dict[str, str] = dataclasses.field(default_factory=dict)
-    overridden: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: compared variables that the schedule sets with -e
+    overridden: list[str] = dataclasses.field(default_factory=list)  #: compared variables that the schedule has with -e
     has_data_repository: bool = False
     has_remote_copies: bool = False  #: whether swarm_copies has a destination that is no directory of the controller
-    in_home: list[str] = dataclasses.field(
-        default_factory=list
-    )  #: variables with a repository or destination below `~`
+    in_home: list[str] = dataclasses.field(default_factory=list)  #: variables that store backups below `~`
     missing_escrow: str = ""  #: the absolute path of an escrow file that does not exist
 
     def as_line(self) -> str:

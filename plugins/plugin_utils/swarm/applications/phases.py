@@ -187,11 +187,8 @@ def _wait_for(comparison: ApplicationComparison) -> Wait | None:
 def _restart_lines(waits: t.Iterable[Wait], observations: t.Iterable[Observation]) -> list[str]:
     restarted = {restart.id for wait in waits for restart in wait.restarts}
     names = [spec["Name"] for seen in observations for key, spec in seen.specs.items() if key in restarted]
-    return (
-        [f"Will restart the services that have given up during the restore: {', '.join(sorted(names))}"]
-        if names
-        else []
-    )
+    listed = ", ".join(sorted(names))
+    return [f"Will restart the services that have given up during the restore: {listed}"] if names else []
 
 
 def _still_unproven(play: Play, comparison: ApplicationComparison) -> list[Task]:

@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils import say
 from ....module_utils.engine.quorum import Reason
+from ..applications.problem import Problem
 
 #: Most severe first.
 SEVERITIES = ("error", "warning", "info")
@@ -32,6 +33,10 @@ Findings = t.Iterator[Finding]
 def from_reasons(reasons: t.Iterable[Reason], severity: str, subject: str = "") -> Findings:
     for reason in reasons:
         yield Finding(reason.code, severity, reason.message, subject, remedy=reason.remedy)
+
+
+def from_problem(problem: Problem) -> Finding:
+    return Finding(problem.kind, problem.severity, problem.message, problem.subject, remedy=problem.remedy)
 
 
 def clock_remedy(host: str) -> str:

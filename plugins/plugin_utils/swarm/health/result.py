@@ -151,9 +151,8 @@ class SwarmSummary:
     newest_archive: NewestArchive | None
     members: list[NodeHealth]
     services_below: int  #: services with fewer tasks than desired
-    readiness: Readiness | None = dataclasses.field(
-        default=None, kw_only=True, metadata=OMIT_NONE
-    )  #: absent without swarm_data_repository
+    #: Absent without swarm_data_repository.
+    readiness: Readiness | None = dataclasses.field(default=None, kw_only=True, metadata=OMIT_NONE)
 
 
 @dataclasses.dataclass(frozen=True)

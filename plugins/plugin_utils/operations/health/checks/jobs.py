@@ -8,7 +8,7 @@ from __future__ import annotations
 from .....module_utils.engine.services.purpose import JOB, has_invalid_label
 from ....swarm.applications.observation import Observation
 from ....swarm.applications.unclear_exits import PURPOSE_UNCLEAR, unclear_exits
-from ....swarm.health.finding import Finding, Findings
+from ....swarm.health.finding import Finding, Findings, from_problem
 
 
 def check_unclear_jobs(seen: Observation) -> Findings:
@@ -16,5 +16,4 @@ def check_unclear_jobs(seen: Observation) -> Findings:
     for spec in filter(has_invalid_label, seen.specs.values()):
         what = f"its label {JOB} is neither true nor false, and is ignored"
         yield Finding(PURPOSE_UNCLEAR, "warning", what, spec["Name"], remedy="Correct or remove the label")
-    for problem in unclear_exits(seen):
-        yield Finding(problem.kind, problem.severity, problem.message, problem.subject, remedy=problem.remedy)
+    yield from map(from_problem, unclear_exits(seen))

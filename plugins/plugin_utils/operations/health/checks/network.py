@@ -20,7 +20,7 @@ from ....swarm.applications.network_remedies import IN_FIREWALLS, renew_endpoint
 from ....swarm.applications.network_views import Views
 from ....swarm.applications.observation import Observation
 from ....swarm.applications.problem import Problem
-from ....swarm.health.finding import Finding, Findings
+from ....swarm.health.finding import Finding, Findings, from_problem
 from ..blocked_links import Link, LinkEnd, blocked_links
 from ..bridge_routes import bridge_remedy
 from ..context import Context
@@ -59,11 +59,11 @@ def check_ports(context: Context) -> Findings:
     for problem in _problems(context):
         is_explained = _is_caused_by(problem, blocked) or not misaddressed.isdisjoint(problem.hosts)
         if problem.kind not in _CERTAIN and problem.key in earlier and not is_explained:
-            yield _finding(_with_advice_to_wait(context, problem))
+            yield from_problem(_with_advice_to_wait(context, problem))
 
 
 def check_host_networking(context: Context) -> Findings:
-    yield from (_finding(problem) for problem in _problems(context) if problem.kind in _CERTAIN)
+    yield from (from_problem(problem) for problem in _problems(context) if problem.kind in _CERTAIN)
 
 
 def _problems(seen: Observation) -> list[Problem]:
@@ -86,10 +86,6 @@ def _with_advice_to_wait(seen: Observation, problem: Problem) -> Problem:
     if problem.kind != network.PEER_MISSING:
         remedy += say.text(t". If that does not help: {problem.remedy}")
     return dataclasses.replace(problem, remedy=remedy)
-
-
-def _finding(problem: Problem) -> Finding:
-    return Finding(problem.kind, problem.severity, problem.message, problem.subject, remedy=problem.remedy)
 
 
 def _is_caused_by(problem: Problem, blocked: t.Iterable[Link]) -> bool:
@@ -136,13 +132,8 @@ def _blocked(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None
     what = say.text(t"{symptom} from {abridged(tests, _MOST_LISTED)}: {_CONSEQUENCES[purpose]}")
     is_raft = purpose == CLUSTER and any(link.source.is_manager for link in links)
     severity = "error" if is_raft else "warning"
-    return Finding(
-        f"{purpose}_port_blocked",
-        severity,
-        what,
-        culprit.name if culprit else "",
-        remedy=_link_remedy(seen, links, culprit),
-    )
+    subject = culprit.name if culprit else ""
+    return Finding(f"{purpose}_port_blocked", severity, what, subject, remedy=_link_remedy(seen, links, culprit))
 
 
 def _link_remedy(seen: Observation, links: t.Sequence[Link], culprit: LinkEnd | None) -> str:

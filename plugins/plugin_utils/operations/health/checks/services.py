@@ -15,8 +15,7 @@ from .....module_utils.workloads.impact import Effect, unpinned
 from .....module_utils.workloads.overrides.registry import overrides_of
 from ....swarm.applications import data, task_causes, tasks
 from ....swarm.applications.data_advice import BRING_NODES_BACK, DataService, node_name
-from ....swarm.applications.problem import Problem
-from ....swarm.health.finding import Finding, Findings
+from ....swarm.health.finding import Finding, Findings, from_problem
 from ..context import Context
 
 #: Seconds after which an update or a job counts as stuck. Before that, a task may be waiting for its predecessor.
@@ -40,7 +39,7 @@ def check_stuck_tasks(context: Context) -> Findings:
 
 
 def check_tasks(context: Context) -> Findings:
-    yield from _findings(tasks.problems(context))
+    yield from map(from_problem, tasks.problems(context))
 
 
 def check_readable(context: Context) -> Findings:
@@ -73,12 +72,7 @@ def check_global_services(context: Context) -> Findings:
 
 
 def check_left_data(context: Context) -> Findings:
-    yield from _findings(data.problems(context))
-
-
-def _findings(problems: t.Iterable[Problem]) -> Findings:
-    for problem in problems:
-        yield Finding(problem.kind, problem.severity, problem.message, problem.subject, remedy=problem.remedy)
+    yield from map(from_problem, data.problems(context))
 
 
 def check_local_data(context: Context) -> Findings:

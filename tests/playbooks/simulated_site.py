@@ -28,6 +28,8 @@ SECRET = re.compile(f"SWMKEY-1|SWMTKN-1|{BACKUP_PASSWORD}")
 DEFECT = re.compile(
     r"Traceback|\b[A-Z]\w+Error\b|is undefined|has no attribute|invalid input|templating|Unsupported parameters"
 )
+#: A command without the inventory of the run. Only a quotation may have one.
+INCOMPLETE = re.compile(r"(?<!, see )ansible-playbook quorate\.swarm\.")
 #: The lines of a playbook that Ansible shows with an error.
 LISTING = re.compile(r"^\d+ .*", re.MULTILINE)
 
@@ -90,6 +92,7 @@ class Site:
         self.check_answers()
         said = output.read_text(errors="replace")
         assert not DEFECT.search(LISTING.sub("", said)) or "-vvvv" in arguments, said
+        assert not INCOMPLETE.search(said), said
         shown = said + results.read_text()
         secret = SECRET.search(shown)
         assert not secret, f"{playbook} shows a secret: {shown[: secret.start()][-500:]}"

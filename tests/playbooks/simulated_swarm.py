@@ -37,6 +37,8 @@ class World:
         self.swarms: dict[str, Json] = {}
         #: What hosts have at the end of all names that they choose.
         self.ending = ""
+        #: The host names of the hosts that will be added, where they differ from the inventory names.
+        self.hostnames: dict[str, str] = {}
         #: How many calls have changed something, and the one that kills ansible-playbook, by its number.
         self.changes = 0
         self.kill_at = 0
@@ -90,7 +92,7 @@ class World:
         """Add a host whose engine runs, and is in no swarm. One with C(fails) fails in all modules, or in C(fails_in)."""
         self.hosts[name] = {
             "group": "swarm_managers",
-            "hostname": name + self.ending,
+            "hostname": self.hostnames.get(name, name) + self.ending,
             "address": f"10.0.0.{len(self.hosts) + 11}",
             "engine": True,
             "version": OLD,  # of the engine that runs

@@ -36,7 +36,8 @@ escrowed keys unlock every manager, and no temporary state remains. A *rerun* is
 The faults are killed modules, engines and controllers, power cuts with and without unsynced data, dropped connections, partitions, full
 disks, clock jumps, a concurrent backup, a wrong key and a truncated archive. `tests/faults/injections.py` defines them.
 
-`backup_data` is interrupted during the pause, the upload, and restic's `forget` and `prune`. Afterwards no container may be paused, every complete point must restore
+`backup_data` is interrupted during the pause, the upload, and restic's `forget` and `prune`. Afterwards no container may be paused,
+every complete point must restore
 with the recorded checksums, and the next backup must succeed and pass `restic check --read-data`.
 
 ## Not covered

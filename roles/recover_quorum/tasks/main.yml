@@ -1,5 +1,5 @@
 ---
-# What to do is decided in plugins/plugin_utils/operations/recover_quorum/planner.py, which documents the fields of each plan.
+# What to do is decided in plugins/plugin_utils/operations/recover_quorum/planner.py, which documents each plan.
 - name: Check the play and the options
   ansible.builtin.import_tasks: ../../swarm/tasks/enter.yml
 

@@ -89,8 +89,8 @@ def _add_service(plan: SendBackPlan, service: DataService) -> None:
         plan.lines.append(f"The other tasks of {service.name} will restart too, because Swarm cannot move single slots")
     if constraints is not None:
         wrong = say.join(" and ", (say.words([constraint]) for constraint in service.unmet(service.homes[0])))
-        change = t"Will replace the constraint {wrong} of {service.name} with node.id=={service.homes[0]}."
-        plan.lines.append(say.text(change + t" Change it in the stack file too"))
+        change = say.text(t"Will replace the constraint {wrong} of {service.name} with node.id=={service.homes[0]}.")
+        plan.lines.append(change + " Change it in the stack file too")
 
 
 def _obstacle(service: DataService, occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -> str:

@@ -111,8 +111,8 @@ class Admission:
         admitted = [node for node in nodes if node.id not in replaced]
         if not admitted:
             return []
-        outcome = t"these nodes will be admitted, even if they were removed after the backup: {_listed(admitted)}"
-        return [say.text(t"The inventory lists no workers of this swarm, so " + outcome)]
+        outcome = "these nodes will be admitted, even if they were removed after the backup: " + _listed(admitted)
+        return ["The inventory lists no workers of this swarm, so " + outcome]
 
     def _removal_lines(self, nodes: t.Sequence[StoredNode]) -> list[str]:
         if not nodes:

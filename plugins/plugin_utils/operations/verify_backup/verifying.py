@@ -127,7 +127,11 @@ class PointVerification:
 
     def _gaps(self, *, is_exact: bool) -> list[str]:
         own = (chosen.point for chosen in self._chosen.chosen if chosen.is_exact == is_exact)
-        return [f"Recovery point {point.id} is INCOMPLETE. " + failure for point in own for failure in point.failures]
+        return [
+            f"Recovery point {point.id} is INCOMPLETE. " + failure
+            for point in own
+            for failure in point.printed_failures
+        ]
 
     @property
     def choices(self) -> list[str]:

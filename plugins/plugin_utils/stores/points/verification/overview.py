@@ -238,7 +238,7 @@ def _judge(
         names = abridged(manifest.names_of(damaged)) if manifest else f"{len(damaged)} of its snapshots"
         return "damaged", f"The repository has lost content of {names or 'a snapshot that no restore needs'}."
     if not listed.is_complete:
-        return "incomplete", " ".join(manifest.failures) if manifest else ""
+        return "incomplete", say.join(" ", manifest.printed_failures) if manifest else ""
     is_checked = data and (manifest or listed.contents)  # version 1 has no count of snapshots in its tags
     return "complete" if is_checked else "unchecked", ""
 

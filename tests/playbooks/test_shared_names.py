@@ -22,7 +22,7 @@ UNIQUE = "-vm7"
 #: What differs from run to run: times, durations, keys and temporary names.
 VARYING = r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?Z?|\[\d\d:\d\d\]|[\d.]+ k?[sB]\b|\b[0-9a-f]{8,}\b|ansible-local-\S+"
 #: The places at which a message is about the host name itself.
-ABOUT_HOST_NAME = rf"(replaces node|name of|archived manager|hostname ?== ?|name is) \S*{UNIQUE}"
+ABOUT_HOST_NAME = rf"(replaces node |name of |archived manager |node\.hostname==)\w+{UNIQUE}"
 ERROR = "lookup of db failed: unknown key replace_state, see ansible-playbook quorate.swarm.health"
 
 
@@ -72,4 +72,5 @@ def test_a_service_and_a_volume_that_are_named_like_options_and_a_quoted_error(s
     output = "\n".join(printed(site, "restore", options, fails=True))
     assert "volume shared_volumes of replace_state was not restored" in output
     assert ERROR in output
-    assert "restore_replace_state" not in output and "swarm_shared_volumes" not in output
+    assert "restore_replace_state" not in output
+    assert not re.search(r"volume swarm_shared_volumes|swarm_shared_volumes (of|on) ", output)

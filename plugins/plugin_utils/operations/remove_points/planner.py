@@ -13,7 +13,7 @@ from ....module_utils.encoding import Json
 from ....module_utils.errors import Refused
 from ....module_utils.listing import abridged, counted
 from ....module_utils.parsing.lists import parse_list
-from ...framework.planning.lines import detail
+from ...framework.planning.lines import detail, with_brief
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...framework.settings.swarm_settings import POINT_SOURCE
@@ -66,7 +66,8 @@ def plan(play: Play) -> Plan:
     undos = [point_id for point_id in preview.removed if point_id in preview.undo]
     lines += [say.warning(f"will remove the data from before the restore in place {point_id}") for point_id in undos]
     lines += [*_absent(ids, preview), *warnings]
-    lines += [say.warning(sentence) for sentence in preview.last_copies]
+    names = [(node.hostname, node.host) for point in repository.points if point.id in ids for node in point.nodes]
+    lines += [with_brief(line, line, node_names=names) for line in map(say.warning, preview.last_copies)]
     restorable = {point.cluster_id for point in _remaining(repository, preview) if point.state == "complete"}
     for cluster_id in sorted({point.cluster_id for point in doomed if point.is_complete} - restorable):
         lines.append(say.warning(t"{say.swarm(cluster_id)} will have no complete recovery point"))

@@ -264,7 +264,7 @@ def the_path_of_a_standalone_container_is_selected(user, words):
     assert "/srv/proxy" in newest_sources(user)
 
 
-@remedy("plugin_utils/operations/backup_data/images.py", "to swarm_data_images")
+@remedy("plugin_utils/operations/backup_data/image_selection.py", "to swarm_data_images")
 def an_image_without_room_is_selected(user, words):
     requested = []
 

@@ -13,7 +13,7 @@ from simulated_modules import MODULES
 from test_cancel_restore import queue_of
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.image_selection import wanted_images
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import BindSource, Ledger
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.image_outlook import image_outlook

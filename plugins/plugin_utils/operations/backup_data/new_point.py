@@ -40,7 +40,7 @@ from ...stores.points.sources.selection import DataSelection
 from ...stores.points.sources.settings import Selector
 from ...stores.points.sources.swarm_data import SwarmData
 from .coverage import with_coverage
-from .images import wanted_images
+from .image_selection import wanted_images
 from .mount_routes import mount_routes
 from .optional_copies import optional_copies, with_optional
 from .options import BackupDataOptions

@@ -27,6 +27,7 @@ _SYSTEMD_LIMIT = Limit(1024, 524288)
 #: A lower limit than before is not reported from this one up.
 _AMPLE_FILES = 64000
 #: The defaults for containers, each with what else the engine needs to start with it.
+#: A host reports only the keys that module_utils/host/public_settings.py lists.
 _DEFAULTS = {
     "dns": "",
     "dns-opts": "",

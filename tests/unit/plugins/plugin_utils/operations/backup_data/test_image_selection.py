@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ImageInfo
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.lines import brief_of
-from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.images import wanted_images
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.image_selection import wanted_images
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup_data.report import image_lines
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.restore.image_outlook import (
     ImageOutlook,

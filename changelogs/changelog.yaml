@@ -190,6 +190,8 @@ releases:
   1.1.0:
     changes:
       breaking_changes:
+        - A dump that uses edited example commands of 1.0.0 lacks the other files on the
+          database's mount. Replace the commands with a recipe.
         - A playbook that needs confirmation changes nothing without it. ``restore``
           and ``recover_quorum`` used to start, unlock and join nodes.
         - 'Add ``strategy: linear`` to your own plays if they would use a strategy
@@ -766,6 +768,12 @@ releases:
   1.3.0:
     changes:
       breaking_changes:
+        - Backups also store small read-only bind mounts, and the images that no registry
+          is known to have. Run ``backup_data --check``, and check that they fit any quota
+          of your storage. A node without data then needs restic too. The setting
+          ``image`` of a service declines its image.
+        - If you alert on the statistic ``suspect`` of ``backup_data``, also watch
+          ``kept``.
         - Release 1.2.0 forgets the kept copies, so its retention can delete them.
           It also restores read-only bind mounts as ordinary data, and cannot finish
           a restore in place that this release has begun. Upgrade all controllers
@@ -1133,6 +1141,13 @@ releases:
   1.4.0:
     changes:
       breaking_changes:
+        - Run ``backup_data`` once. Only new recovery points record the links to your
+          mounts, the architectures of images, and what identifies a data disk.
+        - With several swarms, run ``list_backups`` with ``--limit`` for each, and check
+          that its off-site archives exist and are encrypted. Keep ``group_vars`` beside
+          the inventory.
+        - If you loop over ``include_role`` with a destination that uses ``item``, look
+          for stray directories that are named after archives.
         - A host pattern as the managers' or workers' group is refused by ``bootstrap``,
           ``bring_nodes_back``, ``move_manager``, ``recover_quorum`` and ``restore``.
           The other playbooks warn of it.

@@ -25,7 +25,7 @@ ELSE_ANY = "*"
 
 
 def candidate_swarms(backed_up: t.Collection[str], cluster_ids: t.Sequence[str]) -> list[str]:
-    """Return those of the backed-up swarms that the cluster IDs allow. Without IDs, all are allowed."""
+    """Return the backed-up swarms that `latest` may mean, given the wanted cluster IDs. Without IDs, all are allowed."""
     named = [cluster for cluster in backed_up if cluster in cluster_ids]
     if not named and (not cluster_ids or ELSE_ANY in cluster_ids):
         return list(backed_up)
@@ -42,7 +42,7 @@ def is_path(wanted: str) -> bool:
 
 
 def newest_first(named: t.Iterable[str], renamed: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the original file name of each archive, by its current name or path.
+    """Sort archives, newest first, as a mapping from each current name or path to the original file name.
 
     An archive with its original name precedes its renamed copies.
     """
@@ -52,7 +52,7 @@ def newest_first(named: t.Iterable[str], renamed: t.Mapping[str, str]) -> dict[s
 
 
 def choose_by_path(wanted: str, relative_to: str | None, cluster_ids: t.Sequence[str]) -> Path:
-    """Resolve the path of an archive, of a copied state, of a directory with one archive, or DIRECTORY/latest.
+    """Find the archive that a path means: a file, a copied state, a directory with one archive, or DIRECTORY/latest.
 
     Raises:
         CopyFailed: There is no such archive.
@@ -85,7 +85,7 @@ def _stored_name(path: str) -> str:
 
 
 def choose_in_directory(wanted: str, directory: Path, relative_to: str | None, cluster_ids: t.Sequence[str]) -> Path:
-    """Resolve `latest`, or a file name, which may also be in `relative_to`. Raises as choose_by_path() does."""
+    """Find the archive that `latest` or a file name means, in `directory` or `relative_to`. Raises as choose_by_path() does."""
     if not is_latest(wanted):
         paths = [_stored_name(os.path.join(folder, wanted)) for folder in (directory, relative_to) if folder]
         found = [path for path in paths if os.path.exists(path)]
@@ -103,7 +103,7 @@ def choose_in_directory(wanted: str, directory: Path, relative_to: str | None, c
 
 
 def choose_among(wanted: str, archives: t.Mapping[str, str], where: str, cluster_ids: t.Sequence[str]) -> str:
-    """Choose from archives as newest_first() returns them. Raises as choose_by_path() does."""
+    """Return the archive that `latest` or a name means, among those of newest_first(). Raises as choose_by_path() does."""
     if not archives:
         remedy = "Check swarm_backup_directory, swarm_archive_restic and swarm_archive_on"
         raise CopyFailed(f"fetch {wanted}", f"not found in {where}, which contains no archives", remedy)
@@ -131,7 +131,7 @@ def _newest_by_swarm(archives: t.Mapping[str, str]) -> dict[str, str]:
 
 
 def archives_in(directory: Path) -> dict[str, str]:
-    """List the archives of a directory, as newest_first() does."""
+    """List the archives of a directory, newest first, as a mapping from each current file name to the original one."""
     names = os.listdir(directory) if directory.exists() else []
     return newest_first(archive_copies(names), renamed_archives(directory))
 

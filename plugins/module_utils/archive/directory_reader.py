@@ -31,7 +31,7 @@ def usual_state_in(directory: Path) -> Path | None:
 
 
 class DirectoryReader(ArchiveReader):
-    """A directory that is or contains a state directory. Its checksum covers the names, sizes and contents of its members."""
+    """Reads a directory that is or contains a state directory. Its checksum covers the names, sizes and contents of its members."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(path)

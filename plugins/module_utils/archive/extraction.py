@@ -52,7 +52,7 @@ def extract(archive: ArchiveFacts, target: Path) -> None:
 
 
 def _extract_members(archive: ArchiveFacts, target: Path) -> None:
-    """Write the members below the target.
+    """Write the state directory's members below the target, and raise BadArchive if the archive has changed.
 
     No link is ever created and no name contains `..`, so nothing is written outside the target.
     """
@@ -74,7 +74,7 @@ def _extract_members(archive: ArchiveFacts, target: Path) -> None:
 
 
 def extract_file(reader: ArchiveReader, path: Path, *, mode: int) -> None:
-    """Write the current member to a new file."""
+    """Write the archive's current member to a new file that root owns."""
     mode = 0o600 if path.suffix == ".key" or not mode & 0o044 else 0o644
     with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, mode), "wb") as file:
         write_with_holes(file, reader.chunks())
@@ -84,7 +84,7 @@ def extract_file(reader: ArchiveReader, path: Path, *, mode: int) -> None:
 
 
 def _own_by_root(path: str | int) -> None:
-    """Make root the owner and group, which a setgid parent directory could have changed.
+    """Make root the owner and group of a path, because a setgid parent directory could have changed the group.
 
     Only root can do this, and only root restores.
     """

@@ -41,7 +41,7 @@ class ListedArchive:
 
 
 def describe(path: Path, *, quick: bool = False) -> ListedArchive:
-    """Read an archive up to its manifest. A problem is returned, not raised.
+    """Describe an archive by its size and manifest, reading only up to the manifest. A problem is returned, not raised.
 
     With `quick`, give up at the first file that is no part of a swarm state: the path may be any large tar file.
     """

@@ -133,7 +133,7 @@ def check_manifest(manifest: t.Any) -> dict[str, t.Any]:
 
 
 def is_unchanged(older: t.Mapping[str, t.Any], newer: t.Mapping[str, t.Any]) -> bool:
-    """Whether the only raft entry between two backups of a manager is the newer backup's own no-op (settling) entry."""
+    """Whether the swarm is unchanged between two backups of a manager: the only new raft entry is the backup's own settling entry."""
     before = older["raft"]
     now = newer["raft"]
     return bool(now["term"] == before["term"] and now["last_index"] - before["last_index"] == 1)
@@ -160,6 +160,6 @@ def time_of_name(path: str) -> str:
 
 
 def cluster_of_name(path: str) -> str:
-    """Return the cluster in the name of an archive, as archive_name() has it; empty when it is not the name of an archive."""
+    """Return the cluster part of an archive's file name; empty for any other name."""
     match = _NAME.fullmatch(path)
     return match[1] if match else ""

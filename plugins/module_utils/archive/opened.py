@@ -36,7 +36,7 @@ from .verification import ArchiveFacts
 
 @dataclasses.dataclass(frozen=True)
 class OpenedArchive:
-    """An archive that was read to its end, and extracted.
+    """An extracted and verified archive, with what its state directory contains.
 
     Attributes:
         copy: The extracted state directory.
@@ -147,7 +147,7 @@ def _open_copy(archive: ArchiveFacts, copy: Path, unlock_keys: t.Collection[byte
 
 
 def _go_back(copy: Path, key: bytes | None, at: str, *, created: str | None) -> tuple[LogPoint, StateFacts]:
-    """Truncate the log of a copy, and decrypt its node key, because the swarm may have had another unlock key at that time."""
+    """Roll a copy's raft log back to `at`, and decrypt its node key, because the swarm may have had another unlock key then."""
     node_key = node_keys.parse_node_key((copy / NODE_KEY).read_bytes())
     point = find_point(copy, node_keys.raft_keys(node_key, key), at, created=created)
     cut(copy, point.index)

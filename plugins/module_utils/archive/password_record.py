@@ -42,7 +42,7 @@ class PasswordRecord:
         self._path = directory / f".swarm_{cluster}.password.json"
 
     def groups(self, names: t.Iterable[str]) -> list[list[str]]:
-        """Group those of the files that have a password. The files of a group are known to have the same."""
+        """Group the password-encrypted files among `names`, so that the files of a group are known to share one password."""
         recorded = self._read()
         salts = self._salts(names)
         known = [name for name, salt in salts.items() if salt in recorded]

@@ -87,7 +87,7 @@ class Directory:
             (self._path / name).unlink()
 
     def password_groups(self, cluster: str) -> list[list[str]]:
-        """Return the archives of a swarm that are encrypted with a password, as PasswordRecord groups them; newest first."""
+        """Group a swarm's password-encrypted archives by the password that they are known to share; newest first."""
         names = [name for name in self.archives() if cluster_of_name(name) == cluster and name.endswith(ENCRYPTED)]
         return PasswordRecord(self._path, cluster).groups(names)
 
@@ -96,7 +96,7 @@ class Directory:
 
 
 def _require_written(file: t.IO[bytes], checksum: str, name: str) -> None:
-    """Read a new file back from its storage. Raises CopyFailed if it has another checksum."""
+    """Verify a new file by reading it back from its storage. Raises CopyFailed if it has another checksum."""
     file.flush()
     os.fsync(file.fileno())
     with open(file.fileno(), "rb", closefd=False) as written:
@@ -109,12 +109,12 @@ Place = t.Union[Directory, Restic]
 
 
 def names_place(options: t.Mapping[str, t.Any]) -> bool:
-    """Whether the options of a module name a place. A repository may be named in the option environment alone."""
+    """Whether a module's options name a directory or a repository. A repository may be named in the option environment alone."""
     return any(options.get(name) is not None for name in LOCATIONS) or bool(options.get("environment"))
 
 
 def place_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> Place:
-    """Return the place that the options of a module name (PLACE_ARGUMENTS), in the environment of its process."""
+    """Return the directory or restic repository that a module's options (PLACE_ARGUMENTS) and its environment name."""
     if params["directory"]:
         return Directory(Path(params["directory"]))
     return Restic(

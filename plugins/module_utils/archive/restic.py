@@ -57,7 +57,7 @@ class Restic:
         return archive_copies(self._snapshots)
 
     def all_archives(self) -> list[str]:
-        """List the archives for choosing the newest. Raises CopyFailed if restic has skipped a snapshot."""
+        """List the names of all archives, from a listing that must be complete. Raises CopyFailed if restic has skipped a snapshot."""
         listing = self._restic.listing("--tag", TAG, *self._read_options)
         self._index(listing.snapshots)
         names = archive_copies(self._snapshots)
@@ -68,7 +68,7 @@ class Restic:
         return names
 
     def series(self, cluster: str) -> tuple[dict[str, str], str]:
-        """Return the series of each archive of a swarm, and why the list may be incomplete; empty if it is not."""
+        """Return the retention series of each archive of a swarm, and why the list may be incomplete (empty if it is complete)."""
         listing = self._restic.listing("--tag", TAG, *self._read_options)
         self._index(listing.snapshots)
         recorded = {snapshot["id"]: _series_in(snapshot["tags"]) for snapshot in listing.snapshots}
@@ -120,7 +120,7 @@ class Restic:
 
 @contextlib.contextmanager
 def _place_sheet_beside(archive: Path, sheet: str) -> t.Iterator[list[str]]:
-    """Put the sheet, if there is one, into the directory of an archive for the block. Yields the names of the new files."""
+    """Put any recovery sheet into the directory of an archive for the block. Yields the names of the new files."""
     if not sheet:
         yield []
         return

@@ -35,7 +35,7 @@ _EXPLICIT_LAST_14 = "last14-only"
 
 @dataclasses.dataclass(frozen=True)
 class Pruning:
-    """What one run does with the archives in a place."""
+    """The archives in a place that a run's retention rules cover, remove, or leave to other series."""
 
     own: list[str]  #: those that its rules apply to
     removed: list[str]  #: newest first
@@ -54,7 +54,7 @@ def keep_rules(given: t.Mapping[str, t.Any], *, attempted: str = "parse the rete
 
 
 def rules_of(keep: t.Any) -> dict[str, int]:
-    """Return the rules in the option `keep` of a backup: auto, a number of the newest archives, or rules by their names."""
+    """Parse the option `keep` of a backup into retention rules: auto, a number of the newest archives, or rules by name."""
     if keep == "auto":
         return dict(DEFAULT_RETENTION)
     attempted = "parse the option keep"
@@ -69,7 +69,7 @@ def rules_of(keep: t.Any) -> dict[str, int]:
 
 
 def series_of(rules: t.Mapping[str, int]) -> str:
-    """Return the name under which these rules are recorded, such as last8-hourly24-daily7. It is valid in tags and file names."""
+    """Return the series name of these retention rules, such as last8-hourly24-daily7. It is valid in tags and file names."""
     parts = [f"{name[len('keep_') :]}{rules[name]}" for name in KEEP if rules.get(name)]
     name = "-".join(parts) or "all"
     return _EXPLICIT_LAST_14 if name == _FORMER_DEFAULT else name
@@ -82,7 +82,7 @@ def series_pruned_by(rules: t.Mapping[str, int]) -> set[str]:
 
 
 def adopts_unrecorded(rules: t.Mapping[str, int], created: t.Mapping[str, str], has_other_series: bool) -> bool:
-    """Whether a run counts what was stored without a record of its rules as part of its own series.
+    """Whether a run may prune the backups that have no recorded retention rules, as part of its own series.
 
     It does if its rules would keep all of it, which was then kept under rules at least as strict, and if no other series
     could claim it.
@@ -105,7 +105,7 @@ def archive_copies(paths: t.Iterable[str], now: float | None = None) -> list[str
 
 
 def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.Any]) -> list[str]:
-    """Choose what retention removes, as restic forget would: what no rule keeps, newest first.
+    """Return the archives that no retention rule keeps, newest first, as restic forget would choose them.
 
     Each rule goes from the newest to the oldest, and keeps the newest of each hour, day, week, month or year (UTC;
     weeks begin on Monday) until it has kept as many as it says. Copies that claim to be newer than the new one were
@@ -128,7 +128,7 @@ def superseded_copies(paths: t.Iterable[str], like: str, keep: t.Mapping[str, t.
 def plan_pruning(
     series: t.Mapping[str, str], like: str, rules: t.Mapping[str, int], *, all_series: bool, may_adopt: bool = True
 ) -> Pruning:
-    """Apply a run's rules to the archives that were stored under the same rules, as superseded_copies() does.
+    """Plan which archives a run removes, by applying its retention rules to the archives of its own series.
 
     Args:
         series: The series of each archive in a place, by its path; UNRECORDED if it has none.
@@ -162,12 +162,12 @@ def describe_other_series(other_series: t.Mapping[str, int]) -> str:
 
 
 def _has_same_swarm(path: str, like: str) -> bool:
-    """Whether a path is that of an archive of the same swarm."""
+    """Whether a path names an archive of the same swarm as the archive `like`."""
     return bool(time_of_name(path)) and cluster_of_name(path) == cluster_of_name(like)
 
 
 def kept_by(rules: t.Mapping[str, int], created: t.Mapping[str, str]) -> set[str]:
-    """Return the names that any rule keeps; all if there is no rule. `created` has the time of each name, newest first."""
+    """Return the backups that any retention rule keeps; all without rules. `created` has the time of each name, newest first."""
     kept = set() if rules else set(created)
     for rule, number in rules.items():
         newest: dict[str, str] = {}

@@ -20,13 +20,13 @@ VERSION = 1
 
 
 class SeriesRecord:
-    """The series of each copy of one swarm in a directory."""
+    """The file that records the retention series of one swarm's archives in a directory."""
 
     def __init__(self, directory: Path, cluster: str) -> None:
         self._path = directory / f".swarm_{cluster}.series.json"
 
     def read(self) -> dict[str, str]:
-        """Return the series by file name; empty without a record. Raises CopyFailed if it is damaged or of another version."""
+        """Return each archive's series by file name; empty without a record. Raises CopyFailed for a damaged or unknown record."""
         try:
             document = read_json(self._path, {"version": int, "copies": {str: str}})
         except FileNotFoundError:
@@ -42,7 +42,7 @@ class SeriesRecord:
         return dict(document["copies"])
 
     def add(self, name: str, series: str) -> None:
-        """Record a new copy, and drop the entries of those that are gone. Raises as read() does."""
+        """Record the series of a new archive, and drop the entries of deleted archives. Raises as read() does."""
         copies = {
             known: known_series for known, known_series in self.read().items() if (self._path.parent / known).exists()
         }

@@ -18,7 +18,7 @@ _LONGEST_OUTPUT = 1 << 16
 
 
 def strip_shell_output(path: Path, sha256: str) -> bool:
-    """Cut off what precedes the archive with this checksum. Returns False, and changes nothing, if the file lacks it."""
+    """Remove the text before the archive with this checksum from a file. Returns False, and changes nothing, without that archive."""
     with path.open("rb") as file:
         if sha256_of(chunks_of(file)) == sha256:
             return True

@@ -59,7 +59,7 @@ class ArchiveFacts:
 
 
 def verify(path: Path, *, allow_missing_manifest: bool = False, room: int | None = None) -> ArchiveFacts:
-    """Read an archive to its end, and check it.
+    """Verify the members and checksums of an archive without extracting it, and return its facts.
 
     Args:
         path: A tar file, a zip file or a directory.
@@ -135,7 +135,7 @@ def _prefix_of(reader: ArchiveReader, names: t.Iterable[str]) -> str:
 
 
 def _check_members(reader: ArchiveReader, state: t.Mapping[str, ArchiveMember]) -> None:
-    """Refuse what cannot be extracted as a tree of plain files and directories."""
+    """Refuse an archive whose state cannot be extracted as a tree of plain files and directories."""
     for name, member in state.items():
         if member.kind not in (FILE, DIRECTORY):
             raise reader.bad_member(name, f"is {member.kind}", _NO_SPECIAL_FILES)
@@ -161,7 +161,7 @@ def _compare(
     checksums: t.Mapping[str, str],
     listed: t.Mapping[str, t.Mapping[str, t.Any]],
 ) -> None:
-    """Compare the files of the state directory with those that the manifest lists."""
+    """Raise BadArchive unless the files of the state directory match the manifest in name, size and checksum."""
     for name, member in state.items():
         if member.kind == FILE and name not in listed:
             raise reader.bad_member(name, "is not in its manifest")

@@ -97,7 +97,7 @@ def _is_socket_error(error: Exception) -> bool:
 
 @contextlib.contextmanager
 def _without_docker_config(base_url: str) -> t.Iterator[None]:
-    """Hide the logins of the docker command. The SDK parses them in its constructor, and fails at a malformed one."""
+    """Hide the docker command's logins during the block. The SDK parses them in its constructor, and fails at a malformed one."""
     # A connection by SSH needs the home directory.
     hiding = () if base_url.startswith("ssh://") else ("DOCKER_CONFIG", "HOME")
     before = {name: os.environ[name] for name in hiding if name in os.environ}
@@ -144,7 +144,7 @@ class Engine:
 
     @classmethod
     def from_params(cls, params: t.Mapping[str, t.Any], *, guard: Guard | None = None) -> Engine:
-        """Make an engine from the connection options of a module (argspec.DOCKER)."""
+        """Create the client from the connection options of a module (argspec.DOCKER)."""
         tls: dict[str, t.Any] | None = None
         if params.get("tls") or params.get("validate_certs"):
             tls = {"verify": params["ca_path"] or True if params.get("validate_certs") else False}
@@ -164,7 +164,7 @@ class Engine:
 
     @contextlib.contextmanager
     def reading_once(self) -> t.Iterator[None]:
-        """Answer a repeated GET from memory. For a block that neither changes anything nor waits for a change."""
+        """Cache the answers to GET requests during a block, which must neither change anything nor wait for a change."""
         self._answers = {}
         try:
             yield
@@ -236,7 +236,7 @@ class Engine:
         keep: t.Callable[[t.Iterable[bytes]], bytes] = b"".join,
         is_written_back: bool = False,
     ) -> t.Any:
-        """Make one request and return the decoded answer, or None when it is empty.
+        """Send one request to the Engine API, and return the decoded answer; None if it is empty.
 
         Args:
             method: HTTP method.
@@ -381,7 +381,7 @@ class Engine:
         return str(self._read(f"/networks/{name}", f"the network {name} of the swarm", params={"scope": "swarm"})["Id"])
 
     def distribution(self, image: str) -> Json:
-        """Ask the registry for an image as a pull would, with this user's login of the docker command."""
+        """Ask the registry for an image's digest and platforms, with this user's login of the docker command."""
         attempted = f"find image {image} in its registry"
         client = self._connect(attempted, PATIENT)
         try:
@@ -499,7 +499,7 @@ class Engine:
         self.update_node(node_id, lambda spec: {**spec, "Role": role}, attempted=f"make node {node_id} a {role}")
 
     def touch_node(self, node_id: str) -> int:
-        """Write a node's spec back unchanged.
+        """Write a node's spec back unchanged, to add a settling entry to the raft log, and return the entry's index.
 
         This is a raft entry of its own and changes nothing anybody sees. On a manager's disk an entry is marked as
         committed only when the next one is written, so this settles the last real change (docs/development/raft_store.md, Commit

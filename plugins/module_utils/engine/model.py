@@ -64,7 +64,7 @@ class LocalState:
 
     @property
     def state(self) -> str:
-        """One of STATES.
+        """The engine's swarm state, which is one of STATES.
 
         ControlAvailable proves nothing (docs/development/swarm_behaviour.md, Loss of the quorum): a manager without a leader
         keeps it, and after a restart without quorum it is also `pending`. The error text tells a lost quorum from an
@@ -139,7 +139,7 @@ class Node:
 
     @property
     def is_reachable(self) -> bool:
-        """Whether it is a manager that the others reach."""
+        """Whether the node is a manager that the other managers reach."""
         return self.manager is not None and self.manager.reachable
 
     @property
@@ -399,5 +399,5 @@ AUTOLOCK_NOTE = "quorate.swarm.usual_autolock"
 
 
 def noted_autolock(labels: t.Mapping[str, str]) -> bool | None:
-    """Return the autolock setting to which a swarm with these labels has to return; None if it is as usual."""
+    """Return the usual autolock setting that a swarm's labels note during a temporary change; None without such a note."""
     return labels[AUTOLOCK_NOTE] != "false" if AUTOLOCK_NOTE in labels else None

@@ -159,7 +159,7 @@ class PrivateEngine:
         self.engine = Engine(f"unix:///proc/self/fd/{self._descriptor}/docker.sock")
 
     def __enter__(self) -> PrivateEngine:
-        """Prepare the folder and the namespaces. No engine runs yet. See require_programs()."""
+        """Prepare the private engine's folder and namespaces. No engine runs yet. See require_programs()."""
         (self._folder / "data").mkdir(mode=0o700)
         (self._folder / "daemon.json").write_text("{}")
         arguments = [str(self._folder), str(self._limit), _INSIDE, self._hostname, *self._prefixes]

@@ -182,7 +182,7 @@ def stop_reasons(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> Reason
 
 
 def stop_warnings(nodes: t.Collection[Node], stopping: t.Iterable[str]) -> t.Iterator[str]:
-    """Warn if the quorum survives stopping these nodes only with votes that are unproven."""
+    """Yield a warning if stopping these nodes leaves a quorum only with managers that may be unable to vote."""
     going = managers_of(node for wanted in stopping for node in find_nodes(nodes, wanted))
     staying = reachable_without(nodes, going)
     unproven = [node for node in staying if is_vote_unproven(node)]
@@ -336,7 +336,7 @@ def manager_layout(managers: int, zones: t.Sequence[str] | t.Mapping[str, t.Sequ
 
 
 def next_managers(count: int, held: dict[str, int], free: t.Mapping[str, list[str]]) -> list[str]:
-    """Choose more managers, each from the zone that has the fewest and a host left; of several, the one named first.
+    """Choose hosts for more managers, each from the zone with the fewest managers and a free host; on a tie, the first zone.
 
     Args:
         count: How many; fewer are chosen where there are not enough hosts.

@@ -219,12 +219,12 @@ class Profile:
         )
 
     def with_engine(self, version: str) -> Profile:
-        """Return the profile while its engines are upgraded to a version."""
+        """Return the profile that the swarm has while its engines are upgraded to a version."""
         return dataclasses.replace(self, managers=[*self.managers, version], workers=[*self.workers, version])
 
     @property
     def large_snapshot(self) -> bool:
-        """Whether its raft snapshot is sent in parts."""
+        """Whether the swarm's raft snapshot is so large that it is sent in parts."""
         return self.snapshot_size > _ONE_MESSAGE
 
     def engines_with(self, defect: Defect) -> list[str]:

@@ -55,7 +55,7 @@ class Survey:
 def survey(
     engine: Engine, *, timeout: float = DECISIVE, settled: bool = False, awaited: t.Container[str] = ()
 ) -> Survey:
-    """Determine the state, waiting for transient states to pass. A lost quorum is never "not a manager".
+    """Determine the state of an engine and its swarm, waiting for transient states to pass. A lost quorum is never "not a manager".
 
     An election looks like a lost quorum: the engine hangs, or says that there is no leader, after a power cut of all
     managers for 25 s and more although two of three are up again. The quorum therefore counts as lost only if no
@@ -96,7 +96,7 @@ def survey(
 
 
 def _probe(engine: Engine, *, timeout: float) -> Survey:
-    """Determine the current state. Raises Unsettled if the engine hangs."""
+    """Determine the current state of an engine and its swarm, without waiting. Raises Unsettled if the engine hangs."""
     try:
         local = engine.local_state(timeout=timeout)
     except Unreachable as error:

@@ -23,7 +23,7 @@ def verdict(
     host_addresses: OwnAddresses | None = None,
     expected_address: str | None = None,
 ) -> Reasons:
-    """Yield every problem that the checks find. The arguments are options of swarm_quorum.
+    """Yield every problem that the checks of swarm_quorum find. The arguments are that module's options.
 
     `host_addresses` are those of this host, if they are to be checked. Without a node list, the only problem is
     the reason why the engine cannot provide one.

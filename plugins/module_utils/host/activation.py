@@ -16,7 +16,7 @@ _STOPPED = ("inactive", "failed", "deactivating")
 
 
 def would_start_engine(run: daemon.Runner, service: str, docker_host: str) -> bool:
-    """Whether the service is stopped while its socket unit listens at this address.
+    """Whether a connection to this address would start the engine: its service is stopped, and its socket unit listens there.
 
     No command is run while the default engine is running.
     """

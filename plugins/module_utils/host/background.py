@@ -17,7 +17,7 @@ _MOST_AT_ONCE = 4
 
 
 def programs_at_once() -> int:
-    """Return how many programs may overlap, if each needs as much memory as the largest child process so far."""
+    """Return how many programs fit in memory at once, if each needs as much as the largest child process so far."""
     largest_child = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss  # in KiB, like /proc/meminfo
     available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
     fitting = int(available[1]) // 2 // max(1, largest_child) if available else 1

@@ -63,7 +63,7 @@ def run_checked(run: Runner, argv: list[str], *, attempted: str, remedy: str = "
 
 
 def _without_comments(path: Path) -> str:
-    """Read a file of variables without its comments, and put a line break first; empty if it cannot be read."""
+    """Return the text of a file of variables, without comments and after a line break; empty if it cannot be read."""
     with contextlib.suppress(OSError, UnicodeDecodeError):
         return "\n" + re.sub(r"(?m)^\s*#.*", "", path.read_text(encoding="utf-8"))
     return ""
@@ -125,7 +125,7 @@ class Daemon:
 
     @functools.cached_property
     def _present(self) -> list[str]:
-        """The units that exist here: some packages ship no socket unit."""
+        """The engine's systemd units that exist on this host: some packages ship no socket unit."""
         if not self.systemd:
             return []
         states = self._properties("LoadState", *self._units)
@@ -139,7 +139,7 @@ class Daemon:
         return [unit for unit, state in zip(self._units, states) if state not in ("inactive", "failed", "")]
 
     def active_for(self) -> float:
-        """Return the seconds for which the service has been up; 0 when it is down or about to be started again after it failed.
+        """Return the uptime of the engine's service in seconds; 0 when it is down, or about to be restarted after a failure.
 
         Without systemd there are no automatic restarts, so a running service counts as having always been up.
         """

@@ -57,7 +57,7 @@ _NO_VERDICT = re.compile(r"unknown flag: --validate|accepts no argument|permissi
 
 @dataclasses.dataclass(frozen=True)
 class DaemonConfig:
-    """The configuration of the next start.
+    """The configuration that dockerd will use at its next start.
 
     Attributes:
         argv: The command line.
@@ -127,7 +127,7 @@ class DaemonConfig:
 
 
 def read_config(daemon: Daemon) -> DaemonConfig | None:
-    """Return the configuration of the next start, or None if the command line of dockerd cannot be found.
+    """Return the configuration of dockerd's next start; None if its command line cannot be found.
 
     Where the service runs a wrapper script, or there is no systemd, the running process stands in for the next one.
     """
@@ -145,7 +145,7 @@ def read_config(daemon: Daemon) -> DaemonConfig | None:
 
 
 def command_line(definition: str) -> list[str]:
-    """Return the ExecStart of Daemon.definition(), with its variables expanded (systemd.service(5), Command lines)."""
+    """Return dockerd's arguments from the ExecStart of a service definition, with variables expanded (systemd.service(5))."""
     found = re.search(r"^ExecStart=.*? argv\[\]=(.*?) ; ignore_errors=", definition, re.MULTILINE)
     if not found:
         return []

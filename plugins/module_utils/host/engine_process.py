@@ -27,7 +27,7 @@ class EngineProcess:
     data_root: Path
 
     def is_running(self) -> bool:
-        """Whether it has the database of the data root open. False if this user may not see that."""
+        """Whether this process has the data root's database open. False if this user may not see its files."""
         try:
             descriptors = list((PROC / self.pid / "fd").iterdir())
         except OSError:
@@ -40,7 +40,7 @@ class EngineProcess:
         return False
 
     def services(self) -> list[str]:
-        """Return the systemd services in whose cgroups it runs, innermost last. Empty in a scope, which anything may have made."""
+        """Return the systemd services whose cgroups contain this process, innermost last. Empty in a scope, which anything may make."""
         with contextlib.suppress(OSError):
             lines = (PROC / self.pid / "cgroup").read_text().splitlines()
             paths = dict(line.split(":", 2)[1:] for line in lines)
@@ -79,6 +79,6 @@ def foreign_service(run: Runner, process: EngineProcess, service: str) -> str:
 
 
 def _words(run: Runner, units: set[str], *properties: str) -> set[str]:
-    """Return all words in the values of these properties."""
+    """Return all words in the values of these properties of systemd units."""
     shown = run(["systemctl", "show", f"--property={','.join(properties)}", "--", *sorted(units)])[1]
     return {word for line in shown.splitlines() for word in line.partition("=")[2].split()}

@@ -51,7 +51,7 @@ def _only_a_hole_follows(file: t.IO[bytes]) -> bool:
 
 
 def is_zeros(chunk: bytes) -> bool:
-    """Whether a piece of at most CHUNK bytes has only zeros. Comparing is many times as fast as counting them."""
+    """Whether a chunk of at most CHUNK bytes has only zeros. Comparing is many times as fast as counting them."""
     return _ZEROS.startswith(chunk)
 
 

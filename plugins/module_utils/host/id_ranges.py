@@ -47,7 +47,7 @@ def _range_starts(file: Path, names: set[str]) -> list[str]:
 
 
 def setup_for(id_range: str) -> str:
-    """Say how to configure this range on a host, as an imperative clause."""
+    """Say how to configure this userns-remap ID range on a host, as an imperative clause."""
     if id_range == NOT_REMAPPED:
         return "remove userns-remap from daemon.json"
     user, dummy, group = id_range.partition(":")
@@ -58,7 +58,7 @@ def setup_for(id_range: str) -> str:
 
 
 def range_problem(of_data: str, of_host: str) -> str:
-    """Say why containers could not use data on a host, with the remedy. Empty if they can, or if a range is unknown."""
+    """Say why containers could not use data from another ID range, with the remedy. Empty if they can, or a range is unknown."""
     if not of_data or not of_host or of_data == of_host:
         return ""
     return (

@@ -41,7 +41,7 @@ def last_failure(run: Runner, unit: str) -> str:
 
 
 def panics(run: Runner, unit: str) -> list[str]:
-    """Return the messages of level panic in the newest lines of all runs, oldest first."""
+    """Return the engine's messages of level panic from the newest journal lines of all its runs, oldest first."""
     return [message_of(line) for line in _lines(run, unit) if _PANIC.search(line)]
 
 

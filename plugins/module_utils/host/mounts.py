@@ -75,7 +75,7 @@ class Mounts:
         return shown - {self._extent(path)}
 
     def _extent(self, path: Path) -> Extent:
-        """Follow the path from the root as the kernel does: a mount hides those that were made before below its point."""
+        """Return the device and the path within it that a path leads to: a mount hides earlier mounts below its point."""
         mount = _Mount("", "", Extent("", Path("/")), Path("/"))  # the table of a chroot may lack the root
         for directory in (*reversed(path.parents), path):
             while (mount.id, directory) in self._children:

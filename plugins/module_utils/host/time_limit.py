@@ -115,7 +115,7 @@ class Watchdog:
 
 
 class TimeLimit(Watchdog):
-    """A block in which a process may run within these limits. The process has ended when the block is left."""
+    """Limits the run time of a process, and its time without progress, for a block. The process has ended when the block is left."""
 
     def __init__(
         self, process: subprocess.Popen[bytes], seconds: float, stall: float = 0, observe: Observer | None = None

@@ -19,7 +19,7 @@ REMEDY = "Use a Docker Engine from deb or rpm packages that runs as root"
 
 
 def unsupported_engine(docker_host: str = "") -> str:
-    """Say whether the engine is rootless or a snap, so that its service and configuration cannot be found; else empty."""
+    """Return the reason why the engine is unsupported if it is rootless or a snap, whose service cannot be found; else empty."""
     if re.match(r"unix:/+(var/)?run/user/\d+/", docker_host):
         return ROOTLESS
     if (ROOT / "snap/docker/current").exists() and not any((ROOT / path).exists() for path in _ENGINES):

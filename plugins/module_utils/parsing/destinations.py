@@ -47,7 +47,7 @@ def public_address(address: str) -> str:
 
 
 def parse_destination(value: object, attempted: str, *, host_of_path: str = "") -> dict[str, t.Any]:
-    """Return the keys of a destination that are set, validated and typed. Keys that are unknown here are passed on.
+    """Parse and validate a backup destination, and return the keys that are set. Keys that are unknown here are passed on.
 
     Args:
         value: A dictionary, its JSON, or a path, which is a directory with the default retention.

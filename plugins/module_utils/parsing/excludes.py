@@ -22,7 +22,7 @@ _MOST_DEPTH_WILDCARDS = 4
 
 
 def literal(path: str) -> str:
-    """Return the pattern that matches only this text."""
+    """Escape a path as an exclude pattern that matches only that path."""
     return re.sub(r"([*?\[\\])", r"\\\1", path)
 
 
@@ -103,7 +103,7 @@ class Pattern:
         return [rest] if re.fullmatch(_expression(self.parts[0]), name) else []
 
     def under(self, directory: str) -> Pattern:
-        """Return the same pattern for a larger tree, in which its root is this directory."""
+        """Return the equivalent pattern for a larger tree, in which the pattern's own root is this directory."""
         return Pattern((*_names_of(literal(directory)), *self.parts))
 
     def for_restic(self, root: str) -> list[str]:
@@ -125,7 +125,7 @@ def _expression(name: str) -> str:
 
 
 class Excludes:
-    """The patterns of one tree. Raises Refused."""
+    """The exclude patterns of one tree. Raises Refused."""
 
     def __init__(self, texts: t.Iterable[str] = ()) -> None:
         self.patterns = [Pattern.parse(text) for text in texts]

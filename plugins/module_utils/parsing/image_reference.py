@@ -46,12 +46,12 @@ class ImageReference:
 
     @property
     def registry(self) -> str:
-        """`HOST[:PORT]`; empty for an ID."""
+        """The image's registry as `HOST[:PORT]`; empty for an ID."""
         return self.repository.partition("/")[0]
 
     @property
     def digest_tag(self) -> str:
-        """A name in its repository that no other digest has."""
+        """A tag derived from the image's digest, which no other digest in its repository has."""
         return f"{self.name}:{self.digest.replace(':', '-')[:19]}"
 
     @property

@@ -77,20 +77,20 @@ def require_size(size: int, source: str, limit: int = DOCUMENT_SIZE) -> None:
 
 
 def read_json(path: Path, shape: t.Any) -> t.Any:
-    """Parse a file. Raises OSError, BadJson or OversizedJson."""
+    """Read a JSON file, and check its shape. Raises OSError, BadJson or OversizedJson."""
     with path.open("rb") as file:
         return load_json(file, shape, str(path))
 
 
 def load_json(stream: t.IO[bytes], shape: t.Any, source: str, limit: int = DOCUMENT_SIZE) -> t.Any:
-    """Parse the rest of a stream, of which no more than the limit is read. Raises OSError, BadJson or OversizedJson."""
+    """Read JSON from the rest of a stream, up to the limit, and check its shape. Raises OSError, BadJson or OversizedJson."""
     content = LimitedBuffer(source, limit)
     shutil.copyfileobj(stream, content)
     return parse_json(content.getvalue(), shape, source, limit)
 
 
 def parse_json(content: bytes | str, shape: t.Any, source: str, limit: int = DOCUMENT_SIZE) -> t.Any:
-    """Parse a document in UTF-8, and check its shape. `source` names it in errors. Raises BadJson or OversizedJson."""
+    """Parse JSON in UTF-8, and check its shape. `source` names the document in errors. Raises BadJson or OversizedJson."""
     require_size(len(content), source, limit)
     try:
         text = content if isinstance(content, str) else content.decode("utf-8")
@@ -111,7 +111,7 @@ def parse_json(content: bytes | str, shape: t.Any, source: str, limit: int = DOC
 
 
 def require_shape(document: t.Any, shape: t.Any, source: str) -> None:
-    """Raise BadJson unless a document has a shape, such as that of the version which it has turned out to have."""
+    """Raise BadJson unless a parsed document has the given shape, such as the shape of the document's own format version."""
     fields = _find_mismatch(document, shape)
     if fields:
         raise BadJson(f"read {source}", f"its field {'.'.join(fields)} is missing or of the wrong type")
@@ -120,7 +120,7 @@ def require_shape(document: t.Any, shape: t.Any, source: str) -> None:
 
 
 def _find_mismatch(value: t.Any, shape: t.Any) -> list[str] | None:
-    """Return the names of the fields that lead to the first value of another shape; None if there is no such value."""
+    """Return the field names that lead to the first value which does not fit the shape; None if all values fit."""
     if shape is object or shape is type(value) or (shape is None and value is None):
         return None
     if shape is float:

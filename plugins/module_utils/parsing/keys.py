@@ -35,7 +35,7 @@ def parse_unlock_keys(value: object) -> list[str]:
 
 
 def split_unlock_keys(value: object) -> list[str]:
-    """Return each key in its clean form, and each malformed one as it is. Never raises."""
+    """Split user input into unlock keys: each valid key in its clean form, and each malformed key as it is. Never raises."""
     texts = _texts(value)
     words = [word for text in texts for word in _candidates(text)]
     if not words and any(map(_DOCKER_TEXT.search, texts)):

@@ -81,7 +81,7 @@ def _kind(word: str) -> str:
 
 
 def _belongs_to(text: str, word: str) -> bool:
-    """Whether a word continues the name that begins with this text."""
+    """Whether a word continues the object name that begins with this text."""
     if not _kind(text.rstrip("/: ")):
         return False
     if word.startswith(("/", ":")):
@@ -99,7 +99,7 @@ def names_of(kind: str, name: str, stack: str | None = None) -> list[ObjectName]
 
 
 def resolve(wanted: ObjectName, known: t.Collection[ObjectName]) -> ObjectName:
-    """Add the kind and correct the letter case of a name, if that is unambiguous. One that selects nothing stays as it is.
+    """Match a user's object name with the known objects, adding its kind and correcting its case. An unmatched name is unchanged.
 
     Raises:
         Refused: Several readings fit, or there is neither a kind nor an object of that name.
@@ -124,7 +124,7 @@ def _is_selected_by_any(name: ObjectName, selectors: t.Iterable[ObjectName]) -> 
 
 
 def nearest_names(wanted: ObjectName, known: t.Iterable[ObjectName]) -> list[str]:
-    """Suggest up to three known names for one that selects nothing."""
+    """Suggest up to three known names for a name that matches no object."""
     spellings = {str(found) if wanted.kind else found.name: str(found) for found in sorted(known)}
     return [spellings[near] for near in difflib.get_close_matches(str(wanted), spellings, n=3)]
 

@@ -12,7 +12,7 @@ from ..errors import Refused
 
 
 def relative_paths(given: t.Iterable[str]) -> list[str]:
-    """Normalize paths. A leading slash stands for the root. Raises Refused."""
+    """Normalize paths inside a volume to relative paths without duplicates. A leading slash stands for the root. Raises Refused."""
     paths = []
     for text in given:
         path = PurePosixPath(text.lstrip("/"))

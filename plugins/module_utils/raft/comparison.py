@@ -24,7 +24,7 @@ from .wal import locate_errors
 
 
 class StoreRelation(enum.Enum):
-    """How a store relates to an original."""
+    """How a raft store relates to an original store."""
 
     SAME = enum.auto()
     EDITED = enum.auto()  #: the original's committed entries, followed only by those that this collection has added
@@ -40,7 +40,7 @@ class _Content:
 
 
 def compare_stores(state_dir: Path, original: Path, keys: RaftKeys) -> StoreRelation:
-    """Compare a store with an original, whose keys are given. An engine may be running on `state_dir`."""
+    """Tell whether a raft store equals an original, is an offline edit of it, or differs. An engine may run on `state_dir`."""
     try:
         if Log(state_dir).snapshot.index != Log(original).snapshot.index:
             return StoreRelation.DIFFERENT
@@ -75,7 +75,7 @@ def _member_change(change: Region) -> bytes:
 
 
 def _objects_in(snapshot: RaftSnapshot, keys: RaftKeys) -> bytes:
-    """Return a digest of api.Snapshot{store=3}."""
+    """Return a digest of the objects in a snapshot: api.Snapshot{store=3}."""
     if not snapshot.index:
         return b""
     with locate_errors(snapshot.path, what="the store in it"), open(snapshot.path, "rb") as file:

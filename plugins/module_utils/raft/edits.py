@@ -50,7 +50,7 @@ def _labelled(annotations: Region, labels: t.Mapping[str, str]) -> bytes:
 
 
 def with_spec(service: Region, spec: bytes) -> bytes:
-    """Give a service another spec. That has no version, so Swarm compares it with the spec of each task."""
+    """Return a service with another spec. The spec has no version, so Swarm compares it with the spec of each task."""
     return service.replaced({3: [spec], 10: []})
 
 
@@ -67,13 +67,13 @@ def update_node(node: bytes) -> bytes:
 
 
 def label_node(node: Region, labels: t.Mapping[str, str]) -> bytes:
-    """Give a node other labels."""
+    """Build the log entry that gives a node other labels."""
     spec = node.part(3)
     return update_node(node.replaced({3: [spec.replaced({1: [_labelled(spec.part(1), labels)]})]}))
 
 
 def revoke(cluster: Region, *, join_tokens: bool, node_ids: t.Iterable[str]) -> bytes:
-    """Put the certificates of nodes on the swarm's blacklist, without expiry, and replace both join tokens if asked to."""
+    """Build the log entry that blacklists the certificates of nodes, without expiry, and optionally replaces both join tokens."""
     barred = [message((1, node_id.encode()), (2, b"")) for node_id in node_ids]
     changes = {8: [*(entry.octets() for entry in cluster.parts(8)), *barred]}
     if join_tokens:
@@ -93,7 +93,7 @@ def _in_base36(number: int, digits: int) -> str:
 
 
 def change_heartbeat(cluster: Region, *, seconds: int, labels: t.Mapping[str, str]) -> bytes:
-    """Give the swarm another heartbeat period of its nodes, and other labels."""
+    """Build the log entry that sets the swarm's heartbeat period and labels."""
     spec = cluster.part(3)
     dispatcher = spec.part(5).replaced({1: [message((1, seconds))]})
     changed = spec.replaced({1: [_labelled(spec.part(1), labels)], 5: [dispatcher]})
@@ -101,7 +101,7 @@ def change_heartbeat(cluster: Region, *, seconds: int, labels: t.Mapping[str, st
 
 
 def replace_root_certificate(cluster: Region, pem: bytes) -> bytes:
-    """Give the root CA another certificate for the same key. The join tokens contain its digest, and so change too."""
+    """Build the log entry that gives the root CA another certificate for the same key. The join tokens have its digest, and change too."""
     root_ca = cluster.part(4)
     digest = hashlib.sha256(pem).hexdigest()
     tokens = message(*((role, _token_for(root_ca.part(4).part(role).text(), digest).encode()) for role in (1, 2)))
@@ -116,7 +116,7 @@ def _token_for(token: str, digest: str) -> str:
 
 
 def pause_service(service: Region, spec: bytes, *, previous: bytes | None, reason: str, now: int) -> bytes:
-    """Give a service a spec without a version, and mark its update as paused.
+    """Build the log entry that gives a service a spec without a version, and marks its update as paused.
 
     Until the next update, Swarm then leaves its tasks alone even if they differ from the spec or share a slot
     (manager/orchestrator/update/updater.go). `previous` is what a rollback returns to; None leaves that as it is.
@@ -139,7 +139,7 @@ def create_task(
     now: int,
     is_delayed: bool = False,
 ) -> bytes:
-    """Create a task as manager/orchestrator/task.go does, but with a placement of its own.
+    """Build the log entry that creates a task as manager/orchestrator/task.go does, but with a placement of its own.
 
     `labels` are those of the service without an earlier parking or hold; templates can read them.
     The task has no spec version, because the scheduler places all tasks of one version by the rules of one of them.
@@ -180,7 +180,7 @@ def _endpoint(spec: Region) -> bytes:
 
 
 def align_task(task: Region, service: Region) -> bytes:
-    """Give a task the placement of its service. Swarm replaces an ended task with another one once its node is gone."""
+    """Build the log entry that gives a task its service's placement. Swarm replaces an ended task that differs once its node is gone."""
     placement = [part.octets() for part in service.part(3).part(2).parts(5)]
     return _entry(_UPDATE, _TASK, task.replaced({3: [task.part(3).replaced({5: placement})]}))
 

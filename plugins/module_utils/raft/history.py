@@ -108,7 +108,7 @@ class RaftHistory:
 
 
 def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: t.Container[str] = ()) -> RaftHistory:
-    """Read the whole log of a manager.
+    """Build the change history of a swarm's objects from the whole raft log of a manager.
 
     Args:
         state_dir: Its state directory.

@@ -61,7 +61,7 @@ class Lookup:
 
 
 def look_up(state_dir: Path, keys: RaftKeys, service_names: t.Container[str], *, is_led: bool = False) -> Lookup:
-    """Read host names, digests, and the tasks of the named services.
+    """Read host names, object digests, and the tasks of the named services from a raft store.
 
     With `is_led` the store belongs to a running manager with a leader, so its last entries count as committed.
     """

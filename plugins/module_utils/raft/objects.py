@@ -56,7 +56,7 @@ class ClusterObject:
     certificate_lifetime: int = 0
 
     def is_unlocked_by(self, key: bytes) -> bool:
-        """Whether this is the swarm's unlock key as of the end of the log."""
+        """Whether `key` is the swarm's unlock key as of the end of the log."""
         return any(hmac.compare_digest(key, own) for own in self.unlock_keys)
 
 
@@ -155,7 +155,7 @@ def _object(kind: str, message: Region) -> StoreObject:
 
 
 def cluster_of(message: Region) -> ClusterObject:
-    """Read the cluster object."""
+    """Parse the message of the cluster object: autolock, root CA, unlock keys and join tokens."""
     root_ca = message.part(4)
     return ClusterObject(
         autolock=bool(message.part(3).part(8).integer(1)),

@@ -71,7 +71,7 @@ class PastObject:
 
 
 def past_objects(state_dir: Path, keys: RaftKeys, with_message: t.Callable[[str, str], bool]) -> dict[str, PastObject]:
-    """Return all objects of KINDS that the store knows, by ID.
+    """Return the last version of every object of KINDS in a raft store, including removed objects, by ID.
 
     Args:
         state_dir: The state directory of a manager.

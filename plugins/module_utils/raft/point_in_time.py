@@ -44,7 +44,7 @@ class LogEntry:
 
 
 def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None = None) -> LogPoint:
-    """Find the point that the operator means in the log of an archive, which was made at the time `created`.
+    """Find the log entry to which `at` rolls back an archive that was made at the time `created`.
 
     Raises:
         Refused: It cannot be parsed, or the log does not cover it.
@@ -109,7 +109,7 @@ def _point_at_index(entries: t.Iterable[LogEntry], index: int) -> LogPoint:
 
 
 def point_at_time(entries: t.Sequence[LogEntry], time: str, *, first: int = 0) -> LogPoint:
-    """Choose the cut for a time, in a log that can be cut from the entry `first` on. Pure.
+    """Choose the last log entry to keep for a time, in a log that can be cut from the entry `first` on. Pure.
 
     Changes during that second are included, up to the first removal: a removal is applied only if it certainly happened before
     that second.

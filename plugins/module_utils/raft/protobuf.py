@@ -38,7 +38,7 @@ def varint(data: bytes, offset: int) -> tuple[int, int]:
 
 
 def message(*fields: tuple[int, int | bytes]) -> bytes:
-    """Write a message of these fields, by number: integers of 0 and more, and bytes, which may be a message."""
+    """Encode a protobuf message from fields by number: non-negative integers, and bytes, which may be a message."""
     written = b""
     for number, value in fields:
         if isinstance(value, int):

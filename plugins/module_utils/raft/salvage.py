@@ -114,12 +114,12 @@ class Salvage:
 
     @property
     def drops_committed(self) -> bool:
-        """Whether the damage is in the middle: a committed entry is missing, and readable ones follow."""
+        """Whether the damage is in the middle of the log: a committed entry is missing, and readable entries follow."""
         return self.readable_behind > 0 and self.committed_index > self.last_index
 
 
 def salvage(state_dir: Path, keys: RaftKeys) -> Salvage:
-    """Read a raft store in any condition. Memory grows with the number of objects and entries, not with their size."""
+    """Find the usable history of a damaged raft store. Memory grows with the number of objects and entries, not with their size."""
     require_library()
     snapshot, swarm, damaged = _newest_intact_snapshot(state_dir, keys)
     segments = _segments_from(state_dir, snapshot.index)
@@ -158,7 +158,7 @@ def salvage(state_dir: Path, keys: RaftKeys) -> Salvage:
 
 
 def entry_records(entries: t.Iterable[LocatedEntry]) -> t.Iterator[tuple[LocatedEntry, bytes]]:
-    """Read entries again, as raftpb.Entry. Raises BadArchive if one has changed or gone."""
+    """Read the salvaged entries from disk again, as raftpb.Entry. Raises BadArchive if one has changed or gone."""
     for path, group in itertools.groupby(entries, key=lambda entry: entry.segment):
         with wal.locate_errors(path), open_damaged(path) as file:
             size = path.stat().st_size

@@ -57,7 +57,7 @@ class ScannedRecord:
 
 
 def scan(segments: t.Sequence[wal.Segment]) -> t.Iterator[ScannedRecord | LogGap]:
-    """Yield the records and gaps of these segments, in order."""
+    """Yield the readable records of these WAL segments and the gaps between them, in order."""
     chain = _Chain()
     for before, segment in zip([None, *segments], segments):
         if before is not None and segment.sequence != before.sequence + 1:
@@ -68,7 +68,7 @@ def scan(segments: t.Sequence[wal.Segment]) -> t.Iterator[ScannedRecord | LogGap
 
 
 def open_damaged(path: Path) -> t.BinaryIO:
-    """Open a file for reading. A block that the disk cannot read comes as bytes of 0xFF, which no record accepts."""
+    """Open a file that may have bad blocks. A block that the disk cannot read comes as bytes of 0xFF, which no record accepts."""
     return t.cast(t.BinaryIO, io.BufferedReader(_DamagedFile(path)))
 
 

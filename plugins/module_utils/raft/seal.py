@@ -76,7 +76,7 @@ class RaftKeys:
         return self.open_with_key(record)[0]
 
     def open_with_key(self, record: Region) -> tuple[Region, RaftKeys]:
-        """Open a record as open() does, and also return the one key that opened it, to seal a replacement with."""
+        """Authenticate and decrypt a record, and also return the key that fits, to encrypt a replacement with."""
         require_library()
         algorithm = record.integer(1)
         data = record.part(2)
@@ -95,13 +95,13 @@ class RaftKeys:
         raise DecryptionFailed("it cannot be decrypted with the key in swarm-node.key: they do not belong together")
 
     def seal(self, plain: bytes) -> bytes:
-        """Seal the content of a log entry, as a manager does."""
+        """Encrypt the content of a log entry, as a manager does."""
         require_library()
         box = SecretBox(self._keys[-1]).encrypt(plain)
         return message((1, _SECRETBOX), (2, box.ciphertext), (3, box.nonce))
 
     def seal_parts(self, parts: t.Sequence[Region]) -> tuple[int, t.Iterator[bytes]]:
-        """Seal a message that may be larger than memory. Returns the size of the record, and its pieces."""
+        """Encrypt a message that may be larger than memory. Returns the size of the record, and its pieces."""
         size = sum(map(len, parts))
         if size < _LARGE or not _can_stream():
             record = self.seal(b"".join(part.octets() for part in parts))
@@ -137,7 +137,7 @@ def _open_small(data: Region, nonce: bytes, key: bytes) -> Region | None:
 
 
 def _open_large(data: Region, nonce: bytes, key: bytes) -> Region | None:
-    """Verify the authentication tag over the ciphertext in chunks. The content is decrypted later, as it is read."""
+    """Authenticate a large secretbox in chunks; None if the key does not fit. The content is decrypted later, as it is read."""
     sealed = _Sealed(data, nonce, key)
     return Region(sealed.read, 0, len(data) - _TAG) if sealed.is_authentic() else None
 

@@ -114,7 +114,7 @@ def _newest_name(state_dir: Path) -> str:
 
 
 def checked_snapshot(path: Path, *, checksums: bool = True) -> RaftSnapshot:
-    """Return the snapshot in a file. Raises BadArchive when it is damaged."""
+    """Read a snapshot file's term and index, and verify its checksum. Raises BadArchive when it is damaged."""
     with locate_errors(path, what="it is malformed or truncated"), open(path, "rb") as file:
         whole = Region.in_file(file, 0, path.stat().st_size)
         expected = whole.integer(1)

@@ -244,7 +244,7 @@ def _read(message: str, region: Region) -> t.Iterator[tuple[str, Value]]:
 
 
 def _values(field: _Field, values: t.Sequence[int | Region]) -> t.Iterator[tuple[str, Value]]:
-    """Read all occurrences of one field."""
+    """Yield the path and value of each occurrence of one field."""
     if field.type in ("texts", "command"):
         words = tuple(_part(value).text() for value in values)
         yield field.name, Masked(words) if field.type == "command" else words

@@ -54,7 +54,7 @@ class RaftPosition:
 
     @property
     def uncommitted(self) -> int:
-        """Entries that a forced new cluster would drop."""
+        """The number of uncommitted entries, which a forced new cluster would drop."""
         return self.last_index - self.commit_index
 
 
@@ -97,7 +97,7 @@ class RaftContents:
 
     @property
     def cluster(self) -> ClusterObject:
-        """What only the cluster object has: autolock, the root CA with its key, the unlock key."""
+        """The swarm's settings from the cluster object: autolock, the root CA with its key, and the unlock key."""
         return t.cast("ClusterObject", self.cluster_object.cluster)
 
     @property
@@ -236,7 +236,7 @@ class Log:
         )
 
     def _warnings(self, last: Path) -> t.Iterator[str]:
-        """Warn about anomalies in the files of the store."""
+        """Yield warnings about a truncated last segment, and about files that earlier damage has left."""
         size = last.stat().st_size
         if size < wal.SEGMENT_SIZE:
             cause = "the copy was truncated between two frames, or an engine repaired the log before"
@@ -328,7 +328,7 @@ class _StoreReplay:
         self.waiting: list[tuple[StoreChange | _MemberChange, ...]] = []
 
     def add(self, index: int, changes: tuple[StoreChange | _MemberChange, ...]) -> None:
-        """Queue the next entry, which may replace an uncommitted entry."""
+        """Queue the changes of the next log entry, which may replace an uncommitted entry."""
         place = index - self._applied_index - 1
         if place < 0:
             raise ProtobufError("it overwrites a committed entry")

@@ -111,7 +111,7 @@ def newest_entry(state_dir: Path) -> tuple[int, int]:
 
 
 def wait_for_entry(state_dir: Path, index: int, *, attempted: str, timeout: float, remedy: str = "") -> None:
-    """Wait until a running engine has written that entry, or a later one. Raises TimedOut."""
+    """Wait until a running engine has written the log entry with this index, or a later entry. Raises TimedOut."""
     wait_for(
         lambda: newest_entry(state_dir)[1],
         lambda newest: newest >= index,
@@ -224,7 +224,7 @@ def parse_record(record: Region) -> tuple[int, int, bytes]:
 
 
 def first_data(file: t.BinaryIO, offset: int) -> int | None:
-    """Return the offset of the first byte from there on that is not zero; None when only zeros follow, as preallocated."""
+    """Return the offset of the first non-zero byte at or after `offset`; None if only preallocated zeros follow."""
     file.seek(offset)
     for chunk in sparse_chunks_of(file):
         if not is_zeros(chunk):

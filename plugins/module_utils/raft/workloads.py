@@ -58,7 +58,7 @@ class StoredWorkloads:
 
 
 def stored_workloads(state_dir: Path, keys: RaftKeys) -> StoredWorkloads:
-    """Read a store up to its commit index."""
+    """Read the services, tasks, nodes and cluster object of a raft store, up to its commit index."""
     found: dict[str, dict[str, Region]] = {"services": {}, "tasks": {}, "nodes": {}, "clusters": {}}
 
     def apply(action: str, kind: str, written: Region) -> None:

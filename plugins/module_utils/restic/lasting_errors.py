@@ -40,7 +40,7 @@ class LastingError(t.NamedTuple):
 
 
 def denied_file(messages: str, directories: t.Sequence[str]) -> LastingError | None:
-    """Name the owner of a file that restic may not open. `directories` are those of the repository on this host."""
+    """Explain restic's "permission denied" by the file's owner; None without that error. `directories` are the local repository's."""
     denied = _DENIED_FILE.search(messages)
     if not denied:
         return None

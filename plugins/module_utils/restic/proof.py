@@ -72,7 +72,7 @@ def rejects_index(messages: str) -> bool:
 
 
 def unread_locks(messages: str) -> set[str]:
-    """Return the locks that restic could not read, if it has ended for lack of its own. It has then not read its input."""
+    """Return the lock files that restic could not read, if it has failed to take its own lock. It has then not read its input."""
     return set(_UNREAD_LOCK.findall(messages)) if _NOT_LOCKED.search(messages) else set()
 
 
@@ -99,7 +99,7 @@ def suspects_packs(messages: str) -> bool:
 
 
 def unlisted_packs(messages: str) -> set[str]:
-    """Return the packs that restic check has missed. Only a listing that succeeds without them proves their loss."""
+    """Return the packs that restic check reports as missing. Only a listing that succeeds without them proves their loss."""
     return set(_UNLISTED_PACK.findall(messages))
 
 

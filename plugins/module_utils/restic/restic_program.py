@@ -115,7 +115,7 @@ class Listing:
 
 
 def environment_of(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the environment of restic, by the options in PLACE_ARGUMENTS of places.py and the environment of this process."""
+    """Build restic's environment from a module's options (PLACE_ARGUMENTS in places.py) and the environment of this process."""
     attempted = "use the restic repository"
     repository = params["repository"] or ""
     if not all("=" in variable for variable in params["environment"]):
@@ -178,7 +178,7 @@ def _timed_out(
 def failure(
     verb: str, status: int, stderr: str, environment: t.Mapping[str, str] | None = None, *, has_vanished: bool = False
 ) -> SwarmError:
-    """Return the error for `restic VERB`. It is classified before masking, which can also hit ordinary words and IDs."""
+    """Build the error for a failed `restic VERB`. It is classified before masking, which can also hit ordinary words and IDs."""
     text = _on_one_line(stderr)
     shown = say.quoted(masked(stderr, environment or {}))
     low = text.lower()
@@ -240,7 +240,7 @@ def parse_reply(verb: str, reply: bytes | str, shape: t.Any) -> t.Any:
 
 
 class ResticProgram:
-    """restic with the environment of one repository.
+    """Runs restic commands with the environment of one repository.
 
     Each command gets `options`. It may take `timeout` seconds, and `stall` seconds without progress unless that is 0.
     `index_repair` says how to rebuild the index of this repository, for the errors that call for it. `directories` are the
@@ -330,7 +330,7 @@ class ResticProgram:
             raise CopyFailed(attempted, "rclone lists its config, but cannot read it", remedy)
 
     def read(self, command: t.Sequence[str]) -> bytes:
-        """Return what a command prints. Raises OversizedJson if that is too much."""
+        """Run a restic command, and return its output. Raises OversizedJson if that is too much."""
         printed = LimitedBuffer(f"the reply of restic {command[0]}", REPLY_SIZE)
         self.run(command, output=printed)
         return printed.getvalue()
@@ -451,7 +451,7 @@ class ResticProgram:
         return checksum
 
     def _watch(self, verb: str, errors: t.IO[bytes], traffic: Traffic) -> None:
-        """Observe a running restic. Raises SwarmError to end it."""
+        """Check a running restic for lasting errors, and report its traffic to the observer. Raises SwarmError to end it."""
         with contextlib.suppress(OSError, ValueError):  # it has ended meanwhile, and the file is closed
             start = max(0, os.fstat(errors.fileno()).st_size - _TAIL)
             self._raise_lasting_error(verb, os.pread(errors.fileno(), _TAIL, start).decode(errors="replace"))

@@ -17,7 +17,7 @@ _ENOENT = 2
 
 
 def only_vanished(stderr: str, directory: Path) -> bool:
-    """Whether restic reported errors, and each was for a file that no longer existed. It ran in this directory."""
+    """Whether restic, run in this directory, reported errors, and each was for a file that no longer existed."""
     lines = [line[line.index(_ERROR) :] for line in stderr.split("\n") if _ERROR in line]
     try:
         reports = [parse_json(line, _REPORT, "an error of restic") for line in lines]

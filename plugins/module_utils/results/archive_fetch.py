@@ -12,7 +12,7 @@ from ..encoding import OMIT_NONE
 
 @dataclasses.dataclass(frozen=True)
 class ArchiveListing:
-    """The result without the option `archive`."""
+    """The list of archives, which is the result without the option `archive`."""
 
     archives: list[str]  #: newest first
     renamed: dict[str, str]  #: the original file name of each renamed archive, by its path
@@ -22,7 +22,7 @@ class ArchiveListing:
 
 @dataclasses.dataclass(frozen=True)
 class FetchedArchive:
-    """The result with the option `archive`."""
+    """The fetched archive, which is the result with the option `archive`."""
 
     name: str
     source: str  #: the path at which the archive was found, or its name in the repository

@@ -15,7 +15,7 @@ from .steps import Step
 
 @dataclasses.dataclass(frozen=True)
 class BackupResult:
-    """In check mode, the optional fields are absent."""
+    """The result of a backup. In check mode, the optional fields are absent."""
 
     archive: str
     checksum: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)

@@ -81,7 +81,7 @@ class ArchivedNodeSpec:
 
 @dataclasses.dataclass(frozen=True)
 class ArchivedSpecs:
-    """What the option `read_specs` adds."""
+    """The node specs, data environments and servers of an archive, which the option `read_specs` adds."""
 
     nodes: list[ArchivedNodeSpec]
     data_environments: dict[str, dict[str, str]]  #: by service name, see engine/services/data_environment.py
@@ -90,7 +90,7 @@ class ArchivedSpecs:
 
 @dataclasses.dataclass(frozen=True)
 class ArchiveInfo:
-    """One archive. The optional fields are present for good archives, depending on the level."""
+    """What an inspection has found in one archive. The optional fields are present for good archives, depending on the level."""
 
     path: str
     size: int

@@ -82,4 +82,4 @@ class SuccessPart:
 
 @dataclasses.dataclass
 class BringBackResult(SourcePart, SelectionPart, SettingsPart, SuccessPart):
-    """All parts together."""
+    """The complete result of swarm_bring_back."""

@@ -34,7 +34,7 @@ class ContainerStarts:
 
 @dataclasses.dataclass
 class EngineResult:
-    """The optional fields are None for the states stopped and prepared, and for a start in check mode."""
+    """The result of swarm_engine. The optional fields are None for the states stopped and prepared, and for a start in check mode."""
 
     changed: bool = False
     data_mounts: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: only for the state prepared

@@ -28,7 +28,7 @@ class Peer:
 
 @dataclasses.dataclass
 class RecoveryFindings:
-    """What the checks have found so far. A failure returns it too."""
+    """The impact, peers and dropped changes that the checks before a forced new cluster have found so far. A failure returns it too."""
 
     impact: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)
     staying: dict[str, str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: see ParkingPlan
@@ -50,7 +50,7 @@ class TakenOver:
 
 @dataclasses.dataclass(frozen=True)
 class ReplacedState:
-    """The state directory was replaced. A later failure returns this too."""
+    """Where the former state directory was moved when it was replaced. A later failure returns this too."""
 
     quarantine: str | None  #: where the old state is kept
     changed: bool = True

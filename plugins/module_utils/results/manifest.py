@@ -102,7 +102,7 @@ class ArchivedRaft:
 
 
 def _section(kind: type[T], document: Document | None) -> T:
-    """Build one of the flat sections above from the keys that it knows."""
+    """Build a flat section of the manifest, such as ArchivedNode, from the keys that its class knows."""
     names = {field.name for field in dataclasses.fields(t.cast(t.Any, kind))}
     return kind(**{key: value for key, value in (document or {}).items() if key in names})
 

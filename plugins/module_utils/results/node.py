@@ -40,7 +40,7 @@ class NodeDrain(DrainSummary):
 
 @dataclasses.dataclass(frozen=True)
 class NodeProgress:
-    """The part of the result that a failure returns too."""
+    """The drain and constraint changes of a node so far, which a failure returns too."""
 
     drained: NodeDrain | None = None
     constraints: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)

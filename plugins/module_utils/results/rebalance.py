@@ -33,7 +33,7 @@ class BalanceDiff:
 
 @dataclasses.dataclass(frozen=True)
 class RebalanceResult:
-    """A failed run returns the services that it had reached, if any, and only their `diff`."""
+    """The result of a rebalance. A failed run returns the services that it had reached, if any, and only their `diff`."""
 
     changed: bool = False
     services: list[ServiceBalance] = dataclasses.field(default_factory=list)

@@ -10,7 +10,7 @@ import dataclasses
 
 @dataclasses.dataclass
 class RequirementsResult:
-    """A failed run also returns what it had installed. The defaults apply if it failed before inspecting the host."""
+    """A host's missing and installed requirements. A failed run returns them too, with the defaults if it had not inspected the host."""
 
     changed: bool = False
     problems: list[str] = dataclasses.field(default_factory=list)

@@ -45,7 +45,7 @@ class ArchivedSwarm:
 
 @dataclasses.dataclass(frozen=True)
 class RestoreResult(ArchivedSwarm):
-    """The fields that check mode returns too."""
+    """The result of a restore, with the fields that check mode returns too."""
 
     changed: bool
     autolock: bool
@@ -64,7 +64,7 @@ class RestoreResult(ArchivedSwarm):
 
 @dataclasses.dataclass(frozen=True)
 class CompletedRestore(RestoreResult):
-    """The result outside check mode."""
+    """The result of a restore outside check mode."""
 
     inventory: SwarmObjects
     difference: Difference

@@ -21,7 +21,7 @@ class QuorumNumbers:
 
 @dataclasses.dataclass
 class UnlockFacts:
-    """The part that a failure returns too; None where not known yet."""
+    """The state and key of a manager, which a failed unlock returns too; None where not known yet."""
 
     state: str | None
     cluster_id: str | None

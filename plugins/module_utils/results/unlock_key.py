@@ -24,7 +24,7 @@ class KeyFile:
 
 @dataclasses.dataclass
 class UnlockKeyFacts:
-    """The part that a failure returns too; None where not known yet."""
+    """The swarm's autolock setting and key fingerprints, which a failure returns too; None where not known yet."""
 
     cluster_id: str | None
     node_id: str | None

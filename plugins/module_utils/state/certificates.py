@@ -66,7 +66,7 @@ def require_cryptography(attempted: str) -> None:
 
 
 def describe(pem: bytes) -> Certificate:
-    """Read a node certificate, the first of its file."""
+    """Parse the first certificate of a file into a node's identity, validity period and public key."""
     certificate = _load(pem)[0]
     subject = {attribute.oid: str(attribute.value) for attribute in certificate.subject}
     role = _ROLES.get(subject.get(NameOID.ORGANIZATIONAL_UNIT_NAME, ""))
@@ -226,7 +226,7 @@ def _sign(
     now: float,
     validity: datetime.timedelta,
 ) -> bytes:
-    """Complete a certificate that has its subject and key, and return it as PEM. Each extension is critical or not."""
+    """Sign a certificate with the CA key, adding its validity and extensions, and return PEM. Each extension is critical or not."""
     attempted = "issue a node certificate"
     authority = _load(ca_certificate)[0]
     try:

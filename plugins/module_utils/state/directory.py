@@ -48,7 +48,7 @@ class StateDir:
 
     @property
     def exists(self) -> bool:
-        """Whether it contains anything, even damaged state. An engine outside a swarm keeps an empty directory."""
+        """Whether the state directory contains anything, even damaged state. An engine outside a swarm keeps an empty directory."""
         return next(self.path.rglob("*"), None) is not None
 
     def size(self) -> int:
@@ -68,7 +68,7 @@ class StateDir:
         return 0
 
     def free(self) -> int:
-        """Return the number of bytes that are free on its file system."""
+        """Return the free bytes on the state directory's file system."""
         return shutil.disk_usage(self.path).free
 
     def create_work_folder(self, purpose: str) -> Path:
@@ -153,7 +153,7 @@ class StateDir:
                 self._copy(source, copy)
 
     def copy_to(self, target: Path) -> None:
-        """Copy everything but *.tmp files and the tasks of the node, with modes, leaving holes where there are only zeros.
+        """Copy the state directory without *.tmp files and the node's tasks, keeping modes and leaving holes for zeros.
 
         The active WAL segment is 64 MB of mostly zeros (docs/development/raft_store.md, Files). Nothing is compressed or hashed
         here, because this runs while the manager is stopped. What copy_ahead has copied, and nobody has changed since,

@@ -135,7 +135,7 @@ def read_state(
     decode: bool = False,
     with_raft: bool = True,
 ) -> StateFacts:
-    """Read a state directory in any condition.
+    """Read and check a state directory in any condition, and return its facts with all problems found.
 
     Args:
         directory: The state directory. A missing directory is reported in `problems`.
@@ -190,7 +190,7 @@ class SharedReading:
         self._sound: dict[Path, StateFacts] = {}
 
     def read(self, directory: Path, *, with_raft: bool, live: bool = False) -> StateFacts:
-        """Call read_state(), or reuse its last result. A result with problems is never reused, because a write in progress may have caused them."""
+        """Read a state directory, or reuse the last result. One with problems is not reused: a write in progress may be their cause."""
         if directory in self._sound:
             return self._sound[directory]
         facts = read_state(directory, live=live, with_raft=with_raft)

@@ -70,7 +70,7 @@ def uncommitted_facts(contents: RaftContents) -> list[dict[str, t.Any]]:
 
 
 def problems_of(contents: RaftContents, before: ObjectsByKind, after: ObjectsByKind | None) -> list[str]:
-    """Compare a copied raft store with the swarm's inventories from before and after the copy.
+    """List how a copied raft store disagrees with the swarm's inventories from before and after the copy.
 
     What was there before and after has to be in the copy, in a version between the two. What came or went meanwhile may
     be in it or not. `after` is None when the API could not be asked.
@@ -96,7 +96,7 @@ def problems_of(contents: RaftContents, before: ObjectsByKind, after: ObjectsByK
 
 
 def manifest_problems(manifest: t.Mapping[str, t.Any], contents: RaftContents) -> list[str]:
-    """Compare a raft store with its manifest.
+    """List how a raft store differs from its manifest.
 
     Only this check detects a log whose tail was zeroed from a frame boundary, because it parses as a shorter log.
     """

@@ -52,7 +52,7 @@ def read_key_file(path: Path) -> bytes:
 
 
 def keep(state_directory: Path, *, sealed: bool = True) -> bool:
-    """Copy the key file beside the state directory, if whether it is encrypted equals `sealed`.
+    """Keep a copy of the key file beside the state directory, but only if its encryption state equals `sealed`.
 
     Returns: whether the copy changed.
 
@@ -71,7 +71,7 @@ def keep(state_directory: Path, *, sealed: bool = True) -> bool:
 
 
 def discard(state_directory: Path) -> bool:
-    """Remove the copy. Returns: whether there was one."""
+    """Remove the kept copy of the key file. Returns: whether there was one."""
     try:
         _path(state_directory).unlink()
     except FileNotFoundError:

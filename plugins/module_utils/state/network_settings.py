@@ -48,7 +48,7 @@ class NetworkSettings:
 def settings_for_rejoin(
     given: NetworkSettings, previous: NetworkSettings, own: OwnAddresses, *, attempted: str
 ) -> NetworkSettings:
-    """Complete the settings that the operator gave with those of the host's previous node.
+    """Return the network settings for a rejoin: the operator's, completed with those of the host's previous node.
 
     A listen or data path address that was the advertised address follows it to a new one. An advertised address that the
     host has lost is left empty, so that the managers detect the current one.
@@ -182,7 +182,7 @@ def relocation_of(
 
 
 def _is_foreign(listen_host: str, own_addresses: t.Container[str]) -> bool:
-    """Whether this is an IP address on which the host cannot listen. The engine resolves the name of an interface."""
+    """Whether `listen_host` is an IP address on which the host cannot listen. The engine resolves the name of an interface."""
     try:
         address = ipaddress.ip_address(listen_host)
     except ValueError:

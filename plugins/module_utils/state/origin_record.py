@@ -21,7 +21,7 @@ _VERSION = 1
 
 @dataclasses.dataclass(frozen=True)
 class StateOrigin:
-    """An archive by the facts of its manifest, with the point in time that was asked for."""
+    """The archive from which a state directory was restored, with the point in time that was asked for."""
 
     node_id: str
     created: str
@@ -31,13 +31,13 @@ class StateOrigin:
 
 
 def write(state_directory: Path, origin: StateOrigin) -> None:
-    """Record the origin of the directory that is in place now. Raises OSError."""
+    """Record from which archive the present state directory was restored. Raises OSError."""
     record = {"version": _VERSION, "inode": state_directory.stat().st_ino, "origin": dataclasses.asdict(origin)}
     replace_file(state_directory.parent / FILE_NAME, json.dumps(record).encode())
 
 
 def read(state_directory: Path, node_id: str | None) -> StateOrigin | None:
-    """Return the recorded origin. None if it is unreadable, or the host has had another directory or node ID since."""
+    """Return the archive that the state was restored from. None if unreadable, or the directory or node ID has changed since."""
     try:
         record = read_json(state_directory.parent / FILE_NAME, {"version": int, "inode": int, "origin": StateOrigin})
         if record["version"] != _VERSION or record["inode"] != state_directory.stat().st_ino:

@@ -63,7 +63,7 @@ def read(state_directory: Path) -> RejoinRecord | None:
 
 
 def write(state_directory: Path, record: RejoinRecord) -> None:
-    """Store the record so that it survives a power cut."""
+    """Store the record of a rejoin so that it survives a power cut."""
     content = json.dumps({"version": _VERSION, **dataclasses.asdict(record)}, indent=2)
     with translate_os_errors("save the network settings of this node"):
         replace_file(state_directory.parent / FILE_NAME, content.encode())

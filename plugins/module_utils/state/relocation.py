@@ -41,7 +41,7 @@ def point_at(directory: Path, facts: StateFacts, managers: t.Sequence[tuple[str,
 
 
 def _write(directory: Path, docker_state: t.Mapping[str, t.Any], managers: t.Iterable[tuple[str, str]]) -> None:
-    """Write the changed files, state.json last, so that the next run detects and repeats an interrupted change."""
+    """Write docker-state.json and then state.json, so that the next run detects and repeats an interrupted change."""
     peers = [{"node_id": node_id, "addr": address} for node_id, address in managers]
     for name, content in ((DOCKER_STATE, docker_state), (KNOWN_MANAGERS, peers)):
         replace_file(directory / name, json.dumps(content, separators=(",", ":")).encode())

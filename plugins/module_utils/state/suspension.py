@@ -29,7 +29,7 @@ def suspend(directory: Path) -> bool:
 
 
 def resume(directory: Path) -> None:
-    """Undo suspend(), if it was done."""
+    """Let engines use a suspended state directory again."""
     with contextlib.suppress(FileNotFoundError):
         (directory / SUSPENDED).rename(directory / DOCKER_STATE)
         sync_directory(directory)

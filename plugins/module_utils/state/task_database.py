@@ -48,7 +48,7 @@ class _Meta:
 
 
 def task_database_damage(path: Path) -> str:
-    """Say what is wrong with the database; empty if nothing is. An engine replaces a missing or empty file by itself."""
+    """Say what is wrong with tasks.db; empty if nothing is. An engine replaces a missing or empty file by itself."""
     try:
         size = path.stat().st_size
         with open(path, "rb", buffering=0) as file:
@@ -60,7 +60,7 @@ def task_database_damage(path: Path) -> str:
 
 
 def _lasting_damage(file: t.BinaryIO, path: Path) -> str:
-    """Check a database that may be in use.
+    """Say what is wrong with a task database that may be in use; empty if nothing is.
 
     A running engine reuses pages, so damage counts only if no transaction was committed during the check.
     """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make a local file or directory equal to an offer of the server on another node."""
+"""Mirror a file or directory that the transfer server of another node offers, with rsync."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ class RsyncMirror:
                 raise
 
     def complete(self, progress: t.Callable[[int], None]) -> None:
-        """Copy data that nothing writes to. Contents are compared, because a write through mmap may change no timestamp."""
+        """Make the final copy, when nothing writes to the data. Contents are compared: a write through mmap may change no timestamp."""
         if require_rsync() >= _WRITES_FINAL_ZEROS:
             self._copy(["--sparse", "--checksum"], progress)
             return
@@ -110,7 +110,7 @@ class RsyncMirror:
         self._copy(["--checksum"], progress)
 
     def verify(self) -> None:
-        """Read both sides again, and compare contents and metadata."""
+        """Verify the copy by reading both sides again, and comparing contents and metadata."""
         attempted = f"verify the copy of {self.title}"
         with self._running(["--checksum", "--dry-run", "--itemize-changes"], attempted) as output:
             if difference := output.readline().decode(errors="replace").strip():
@@ -127,7 +127,7 @@ class RsyncMirror:
                     progress(int(counts[-1]))
 
     def _drop_extra_links(self) -> None:
-        """Leave each file one name. rsync adds hard links, but never separates files that the source has separated."""
+        """Remove the extra hard links in the local copy. rsync adds links, but never separates files that the source has separated."""
         if not self.path.is_dir():
             return
         argv = ["find", str(self.path), "!", "-type", "d", "-links", "+1", "-print0"]

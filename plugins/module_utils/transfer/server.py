@@ -38,7 +38,7 @@ _MOST_CLIENTS = 32
 
 
 def offer(session: Session, paths: t.Mapping[str, Path]) -> None:
-    """Replace the files and directories that can be read, by the names under which the client asks for them."""
+    """Set the files and directories that the client may read, by the names under which it asks for them."""
     session.write(_OFFERS, {name: str(path) for name, path in paths.items()})
 
 

@@ -52,7 +52,7 @@ class Session:
         self.directory = DIRECTORY
 
     def open(self) -> str:
-        """Replace any earlier session, and return the new certificate in Base64."""
+        """Begin a transfer session with a new key, in place of any earlier session, and return its certificate in Base64."""
         self.close()
         identity, certificate = _new_identity()
         self.directory.mkdir(mode=0o700)
@@ -65,7 +65,7 @@ class Session:
             raise Refused("continue the move", cause, "Run the same command again")
 
     def trust(self, certificate: str) -> None:
-        """Accept the node whose open() has returned this certificate."""
+        """Store the other node's certificate as the only trusted peer."""
         try:
             encoded = base64.b64decode(certificate, validate=True)
             x509.load_der_x509_certificate(encoded)
@@ -78,7 +78,7 @@ class Session:
         remove_tree(self.directory)
 
     def write(self, name: str, value: object) -> None:
-        """Pass a JSON value between the module and the worker."""
+        """Write a JSON value to a session file, to pass it between the module and the worker."""
         replace_file(self.directory / name, json.dumps(value).encode())
 
     def read(self, name: str) -> t.Any:

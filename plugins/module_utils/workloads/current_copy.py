@@ -170,7 +170,7 @@ def _was_prepared(copy: DataCopy, previous: TaskRun, run: TaskRun) -> bool:
 
 
 def _between(evidence: Evidence, old_id: str, new_id: str) -> CurrentCopy:
-    """Choose between the copy that a task had, which has content, and the one that it went to."""
+    """Choose the current copy between a task's former copy, which has content, and the copy on the node that it moved to."""
     old = evidence.copies[old_id]
     new = evidence.copies[new_id]
     if new.is_empty:
@@ -216,7 +216,7 @@ def _older_than_history(evidence: Evidence, choice: CurrentCopy) -> CurrentCopy:
 
 
 def _precedes(old: DataCopy, new: DataCopy, arrived: int) -> bool:
-    """Whether a copy is older than another, and was out of use when the task arrived on that one."""
+    """Whether the copy `old` is older than `new`, and was out of use when the task arrived at `new`."""
     if old.is_empty or (old.lineage and (old.lineage == new.lineage or old.lineage in new.replaced)):
         return False
     if new.is_empty or (old.lineage and not new.lineage):

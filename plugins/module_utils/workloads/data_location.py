@@ -121,7 +121,7 @@ def locate_data(
 
 
 class DataLocator:
-    """The nodes of a swarm with their copies of data. `hosts` lacks the nodes that were not inspected."""
+    """Finds the node with the current data of each slot of a service. `hosts` lacks the nodes that were not inspected."""
 
     def __init__(self, workloads: Workloads, hosts: t.Mapping[str, HostStorage], claims: Claims | None = None) -> None:
         self._workloads = workloads
@@ -258,7 +258,7 @@ class DataLocator:
         return node.id if node else ""
 
     def _runs(self, service: Json, slots: t.Mapping[int, t.Sequence[Task]]) -> dict[int, list[TaskRun]]:
-        """Return the history of each slot, without the nodes that have been removed."""
+        """Return the nodes on which each slot's tasks have run, in order, without removed nodes."""
         recorded: dict[int, str] = {}
         with contextlib.suppress(Refused):  # the run that needs a damaged label reports it
             recorded = recorded_nodes(service["Spec"])
@@ -328,7 +328,7 @@ class DataLocator:
         visitors: _Visitors,
         trusts_owners: bool,
     ) -> Evidence | None:
-        """Collect the evidence on one mount of a slot. None if a node reports it as shared storage."""
+        """Collect the evidence on where the current copy of one mount of a slot is. None if a node reports it as shared storage."""
         name = service["Spec"]["Name"]
         claimed = ""
         labelled = self._labelled.get(data_label(name, slot or 1), {})

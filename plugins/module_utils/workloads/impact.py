@@ -81,17 +81,17 @@ class Effect:
 
     @property
     def interrupts(self) -> bool:
-        """Whether an application may notice. Stopping one of several stateless replicas does not count."""
+        """Whether users may notice this effect. Stopping one of several stateless replicas does not count."""
         return not self.is_broken and (self.is_outage or self.is_job or bool(self.data or self.anonymous))
 
     @property
     def where(self) -> str:
-        """Service, volumes and node, for messages."""
+        """A clause for messages that says which volumes the service has on which node."""
         return f"service {self.service} has {', '.join(map(str, self.data))} on " + say.node(self.node)
 
     @property
     def loss(self) -> str:
-        """Service, lost volumes and node, for messages."""
+        """A clause for messages that says which anonymous volumes the service has written to, on which node."""
         volume = f"an anonymous volume at {', '.join(self.lost)}"
         return f"service {self.service} has written to {volume} on " + say.node(self.node)
 
@@ -212,7 +212,7 @@ class Impact:
         return dataclasses.replace(self, effects=tuple(effects))
 
     def lines(self) -> list[str]:
-        """Return the lines of a plan. Services with the same outcome on a node share a line, and so do such nodes."""
+        """Describe the impact as lines of a plan. Services with the same outcome on a node share a line, and so do such nodes."""
         names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)
         for effect in self.effects:
             names[effect.node, _outcome(effect, self.event)].append(effect.service)
@@ -308,7 +308,7 @@ def evicted_services(workloads: Workloads, changed: Node) -> set[str]:
 
 
 class _ServiceOnNode:
-    """One service on one of the nodes that are away."""
+    """Works out what an event does to one service on one of the affected nodes."""
 
     def __init__(self, workloads: Workloads, service: Json, node_id: str, away: frozenset[str], event: Event) -> None:
         self.workloads = workloads

@@ -149,7 +149,7 @@ class Move:
 
     @classmethod
     def parse(cls, given: Json | None) -> Move:
-        """Read the option of a module. Raises Refused."""
+        """Parse a module's option `move`. Raises Refused."""
         try:
             return _move_of(given or {})
         except PARSE_ERRORS as error:

@@ -33,7 +33,7 @@ def activity_for_move(spec: Json, activity: Activity, *, is_job: bool) -> Activi
 
 
 def writers(move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task]) -> list[Task]:
-    """Return the tasks of a move that have had a process and a writable mount since its stop. `specs` is by service ID."""
+    """Return the tasks that may have written data since a move stopped its services. `specs` is by service ID."""
     own = {
         service.id
         for service in move.services
@@ -50,7 +50,7 @@ def may_have_written_to_target(move: Move, specs: t.Mapping[str, Json], tasks: t
 def find_strays(
     move: Move, specs: t.Mapping[str, Json], tasks: t.Iterable[Task], nodes: t.Iterable[Node], *, is_in_place: bool
 ) -> list[Stray]:
-    """Return the recorded strays, and the tasks that have since run on a node without their data. The source reports its own writes."""
+    """Return the tasks that have run on a node without their data during a move, recorded or new. The source reports its own writes."""
     services = {moved.id: moved for moved in move.services}
     hostnames = {node.id: node.hostname for node in nodes}
     found = list(move.strays)

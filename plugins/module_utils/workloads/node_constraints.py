@@ -55,7 +55,7 @@ def constraint_changes(service: str, pairs: t.Iterable[tuple[str, str]]) -> list
 
 
 def with_current_nodes(spec: Json, nodes: NodeMap) -> tuple[Json, list[str]]:
-    """Return a service spec whose constraints name the present nodes, and a line for each that was changed or is stale."""
+    """Return a service spec whose constraints name the present nodes, and a message for each changed or stale constraint."""
     results = [_carried_over(constraint, nodes) for constraint in constraints_of(spec)]
     lines = [line for dummy, line in results if line]
     return with_constraints(spec, [constraint for constraint, dummy in results]), lines

@@ -44,7 +44,7 @@ class Machine:
         return cls(node.id, node.hostname, "", node.places, frozenset(former_ids), node.state == "ready")
 
     def match(self, former: Machine) -> Match:
-        """Rate the evidence that this machine replaces a former one. Like Swarm, it ignores the case of host names."""
+        """Rate the evidence that this machine replaces a former machine. Like Swarm, it ignores the case of host names."""
         if former.node_id and former.node_id == self.node_id:
             return Match.NODE_ID
         if former.node_id and former.node_id in self.former_ids:
@@ -61,7 +61,7 @@ class Machine:
 
 
 def successor_of(former: Machine, machines: t.Iterable[Machine], least: Match = Match.INVENTORY_NAME) -> Machine | None:
-    """Return the best match for a former node, preferring machines that are up. None if there is none, or two are equally good."""
+    """Return the machine that best matches a former node, preferring those that are up. None without a match, or on a tie."""
     ranks = [((machine.is_up, machine.match(former)), machine) for machine in machines]
     ranks = [(rank, machine) for rank, machine in ranks if rank[1] >= least]
     for rank in sorted({rank for rank, dummy in ranks}, reverse=True):
@@ -114,7 +114,7 @@ class NodeMap:
         return self._renamed.get(hostname.lower(), "")
 
     def of(self, former_id: str, least: Match = Match.HOSTNAME) -> Node | None:
-        """Return the node in the place of a former one, which may be that node itself."""
+        """Return the present node that replaces a former node ID, which may be that node itself."""
         if (former_id, least) not in self._found:
             found = successor_of(self._former(former_id), self._machines, least)
             self._found[former_id, least] = self._nodes[found.node_id] if found else None

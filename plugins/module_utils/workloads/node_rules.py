@@ -35,7 +35,7 @@ class MaintenanceRecord:
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str]) -> MaintenanceRecord | None:
-        """Parse the label; None if the node is in service."""
+        """Parse a node's maintenance label; None if the node is in service."""
         words = labels.get(IN_MAINTENANCE, "").split(" ", 3)
         return cls(*words) if len(words) == 4 else None
 
@@ -53,7 +53,7 @@ class LastMaintenance:
 
     @classmethod
     def of(cls, labels: t.Mapping[str, str]) -> LastMaintenance | None:
-        """Parse the label; None if the node has never been maintained."""
+        """Parse a node's label of its last maintenance; None if the node has never been maintained."""
         ended, dummy, rest = labels.get(MAINTAINED, "").partition(" ")
         seconds, dummy, work = rest.partition(" ")
         return cls(ended, int(seconds), work) if seconds.isdigit() else None
@@ -201,7 +201,7 @@ def removal_needs_demotion(nodes: t.Sequence[Node], node: Node, *, force: bool, 
 
 
 def succession(nodes: t.Sequence[Node], node: Node, replaces: t.Sequence[str]) -> tuple[dict[str, t.Any], list[Node]]:
-    """Decide what a node inherits from its host's former nodes. Refuses a former node that is a Raft member.
+    """Return the availability and labels that a node inherits, and its host's former nodes. Refuses a former node that is a Raft member.
 
     Those are named by `replaces`, the one whose labels count first. Nodes that are down, out of the quorum, and of the
     same host name and address are former ones too: a run that was interrupted has left them.

@@ -35,7 +35,7 @@ class Ongoing(enum.Enum):
 
 
 class Reach(enum.Enum):
-    """Where an operation is refused."""
+    """The scope in which an operation is refused, such as the whole swarm or only shared nodes."""
 
     SWARM = "refused"
     NODES = "refused on its nodes"

@@ -26,7 +26,7 @@ from .workload import Workloads
 
 
 class SlotState(enum.Enum):
-    """Where a slot stands."""
+    """How far a parked slot is from being released."""
 
     SETTLED = "settled"  #: it runs, or may be left to Swarm
     CHANGING = "changing"  #: it will be in another state soon
@@ -37,7 +37,7 @@ class SlotState(enum.Enum):
 
 @dataclasses.dataclass(frozen=True)
 class SlotStatus:
-    """The state of a slot."""
+    """The state of one parked slot, with the reason and the nodes on which it may start."""
 
     slot: ParkedSlot
     state: SlotState
@@ -59,7 +59,7 @@ def survives_early_start(spec: Json, parking: Parking) -> bool:
 
 @dataclasses.dataclass(frozen=True)
 class ParkedService:
-    """A parked service at one moment."""
+    """Decides the state of each slot of a parked service, from the swarm and its hosts at one moment."""
 
     service: Json
     parking: Parking
@@ -169,7 +169,7 @@ class ParkedService:
         )
 
     def _judge_task(self, slot: ParkedSlot, task: Task) -> SlotStatus:
-        """Judge a slot whose task has a node. The swarm lists a task as running until that node says otherwise."""
+        """Return the status of a slot whose task has a node. The swarm lists a task as running until that node says otherwise."""
         node = self.workloads.nodes.get(task.node_id)
         host = self.hosts.get(task.node_id)
         name = say.node(self.workloads.hostname(task.node_id))
@@ -201,7 +201,7 @@ class ParkedService:
         return SlotStatus(slot, SlotState.SETTLED, nodes=(node.id,))
 
     def _anywhere(self, slot: ParkedSlot, standby: Task | None) -> SlotStatus:
-        """Let a slot start on any node. If it cannot now, the release gives it an ordinary task."""
+        """Return the status of a slot that may start on any node. If it cannot now, the release gives it an ordinary task."""
         if standby is None or not self._eligible:
             return SlotStatus(slot, SlotState.SETTLED)
         return SlotStatus(slot, SlotState.STARTABLE, standby.error or "its task has not been scheduled", self._eligible)

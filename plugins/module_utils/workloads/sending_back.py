@@ -24,7 +24,7 @@ ABANDONED = ""
 
 
 def can_move_alone(occupied: t.Mapping[int, str], wanted: t.Mapping[int, str]) -> bool:
-    """Whether the other tasks can keep running.
+    """Whether some tasks of a service can move to the wanted nodes while its other tasks keep running.
 
     Swarm has no placement per slot. So the tasks that move must be on nodes that can be excluded, and a limit of replicas
     per node must leave room on their target only.

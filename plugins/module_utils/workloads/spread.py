@@ -20,7 +20,7 @@ from .overrides.registry import overrides_of
 def even_spread(
     current: t.Mapping[str, int], room: t.Mapping[str, int], branches: t.Mapping[str, t.Sequence[str]]
 ) -> dict[str, int]:
-    """Distribute the tasks as the scheduler would: one at a time, each to the emptiest branch and node.
+    """Return the task count per node that the scheduler would reach, adding each task to the emptiest branch and node.
 
     It fills the branches of the first placement preference evenly, then those of the next in each of them, and at last the
     nodes. Ties go to where a task need not move.

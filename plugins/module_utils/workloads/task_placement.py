@@ -56,7 +56,7 @@ class SlotHistory:
 
     @classmethod
     def of(cls, tasks: t.Iterable[PastTask], service_id: str, removed: int = 0) -> SlotHistory:
-        """Read the tasks of all services of one name. `removed` is the log index at which the service was removed."""
+        """Build the slot history from the tasks of all services of one name. `removed` is the log index of the service's removal."""
         ordered = sorted(tasks, key=lambda task: task.created)
         nodes = {task.slot: task.node_id for task in ordered if task.has_run}
         own = [task for task in ordered if task.service_id == service_id]
@@ -110,7 +110,7 @@ def plan_placement(
     kept: t.Mapping[int, str] | None = None,
     must_place: bool = False,
 ) -> TaskPlacement:
-    """Find the data of each task of a service.
+    """Choose a node for each task of a service, so that the task finds its local data.
 
     Args:
         expects_data: Whether missing data is a problem. On the hosts of a new swarm it is only worth a line.

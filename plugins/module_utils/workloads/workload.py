@@ -206,7 +206,7 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
 
 
 def _is_public(label: str) -> bool:
-    """Whether a label is one that planners read, and no command."""
+    """Whether a service label may be returned to planners: they read it, and it holds no command."""
     return label == SCHEDULED or (label.startswith("quorate.swarm.") and not label.startswith(f"{BACKUP}."))
 
 

@@ -110,7 +110,7 @@ class ArchiveReader(abc.ABC):
         """Yield the members, with their names as they are stored."""
 
     def members(self) -> t.Iterator[ArchiveMember]:
-        """Walk over the archive to its end. Names are relative, without `.` parts; that of the top directory is empty.
+        """Yield every member of the archive. Names are relative, without `.` parts; that of the top directory is empty.
 
         Raises:
             BadArchive: The archive is damaged, exceeds a limit, or has a path that contains `..`.
@@ -153,7 +153,7 @@ class ArchiveReader(abc.ABC):
 
 
 class FileReader(ArchiveReader):
-    """A reader of an archive that is one file. Raises BadArchive when that cannot be opened."""
+    """The base class of the readers of archives that are one file. Raises BadArchive when that cannot be opened."""
 
     #: What the library that parses the format raises for damaged data.
     _damage: tuple[type[Exception], ...] = ()

@@ -33,7 +33,7 @@ _STARTS = {
 
 
 def format_of(path: Path) -> Format | None:
-    """Return None for an unknown format. Raises BadArchive when the file cannot be opened."""
+    """Detect the format of a file by its first bytes; None if it is unknown. Raises BadArchive when the file cannot be opened."""
     with open_regular_file(path) as file:
         head = file.read(512)
     for start, candidate in _STARTS.items():

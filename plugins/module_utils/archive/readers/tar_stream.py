@@ -43,7 +43,7 @@ _MOST_GLOBAL_RECORDS = 100
 
 
 class TarStream(FileReader):
-    """A tar file, plain or compressed. Raises MissingLibrary when it cannot be decompressed on this host."""
+    """Reads a plain or compressed tar file. Raises MissingLibrary when it cannot be decompressed on this host."""
 
     # IndexError: a sparse header is cut short.
     _damage = (tarfile.TarError, EOFError, OSError, ValueError, IndexError, zlib.error, lzma.LZMAError)

@@ -20,7 +20,7 @@ _UNPACK = "Unpack it with unzip, and give the directory instead"
 
 
 class ZipReader(FileReader):
-    """A zip file whose members are stored or deflated. Python decompresses other methods without a limit on memory."""
+    """Reads a zip file whose members are stored or deflated. Python decompresses other methods without a limit on memory."""
 
     _damage = (
         zipfile.BadZipFile,

@@ -94,7 +94,7 @@ class DockerCommand:
     def dump(
         self, container_id: str, text: str, *, targets: t.Iterable[str], attempted: str
     ) -> t.Iterator[t.Iterator[bytes]]:
-        """Run a script in a running container, and yield its output. Its processes end if the reader does.
+        """Run a dump script in a running container, and yield its output. Its processes end if the reader does.
 
         Raises CopyFailed at the end of the block, unless the script has succeeded and all its output was read.
         """
@@ -130,7 +130,7 @@ class DockerCommand:
     def restore(
         self, container: OneOff, text: str, send: t.Callable[[Write], Delivered], *, attempted: str, remedy: str
     ) -> None:
-        """Run a script with the input that `send` writes. Raises CopyFailed unless it has read all of that."""
+        """Run a restore script in a new container, with the input that `send` writes. Raises CopyFailed unless it reads all input."""
         script = Script(text)
         with self._run_one_off(container, script, script.restore_arguments, attempted, remedy) as program:
             sent = send(program.input.write)
@@ -139,7 +139,7 @@ class DockerCommand:
             raise BadCopy(attempted, problem, remedy)
 
     def check(self, container: OneOff, text: str, *, attempted: str, remedy: str) -> list[str]:
-        """Run a script without input, and return its report of what it could not check. Raises CopyFailed."""
+        """Run a check script in a new container, and return its report of what it could not check. Raises CopyFailed."""
         script = Script(text)
         with self._run_one_off(container, script, script.check_arguments, attempted, remedy) as program:
             pass
@@ -200,7 +200,7 @@ class DockerCommand:
     def load(
         self, send: t.Callable[[Write], Delivered], *, attempted: str, on_id: t.Callable[[str], None] | None = None
     ) -> str:
-        """Load the stream of save() that `send` writes, without any tag. For `on_id`, see ImageArchive.
+        """Load a saved image, which `send` writes, into the engine without any tag. For `on_id`, see ImageArchive.
 
         Returns the ID of the image here, which differs from the original ID if it comes from the other image store.
         """

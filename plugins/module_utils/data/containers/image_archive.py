@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Follow the tar stream of `docker save` as it passes, with bounded memory.
+"""Check the tar stream of `docker save` for completeness and remove its tags, with bounded memory.
 
 The engine reports an error that occurs during the transfer inside the stream, and the docker command then exits with 0.
 """
@@ -74,7 +74,7 @@ class ImageArchive:
         return "breaks off" if self._end_blocks < 2 else ""
 
     def feed(self, chunk: bytes) -> bytes:
-        """Take the next bytes, and return those that can be passed on. The length of the archive does not change."""
+        """Check the next bytes of the stream, and return what can be passed on, without tags. The archive's length is unchanged."""
         data = self._held + chunk
         position = 0
         passed = []
@@ -138,7 +138,7 @@ class ImageArchive:
         return json.dumps(document, separators=(",", ":"), ensure_ascii=False).encode().ljust(len(content))
 
     def _read_manifest(self, images: t.Any) -> bool:
-        """Note the needed files and the ID in the classic store (the digest of the configuration). Return whether tags were removed."""
+        """Note the needed files and the classic store's image ID (the configuration's digest). Return whether tags were removed."""
         names: list[str] = []
         for image in images:
             self._needed.update(map(posixpath.normpath, [image["Config"], *(image["Layers"] or ())]))
@@ -147,7 +147,7 @@ class ImageArchive:
         return bool(names)
 
     def _read_index(self, index: t.Any) -> bool:
-        """Note the ID in the containerd store (the digest of the manifest). Return whether names were removed."""
+        """Note the containerd store's image ID (the manifest's digest). Return whether names were removed."""
         names = []
         for manifest in index["manifests"] or ():
             self._found(manifest["digest"])

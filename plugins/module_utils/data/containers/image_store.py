@@ -74,7 +74,7 @@ def image_store(engine: Engine, data_root: Path) -> Path:
 
 
 def unused_store(data_root: Path, *, uses_containerd: bool) -> str | None:
-    """Return `classic` or `containerd` if that image store has images in its usual place, and the engine uses the other."""
+    """Name the image store (`classic` or `containerd`) that has images in its usual place but is not in use; None if neither."""
     with contextlib.suppress(OSError):
         if uses_containerd:
             return "classic" if any(data_root.glob("image/*/imagedb/content/sha256/*")) else None

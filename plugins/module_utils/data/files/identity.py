@@ -29,7 +29,7 @@ _STATX = struct.Struct("=I76xqI164x")
 
 
 def identity_of(path: Path, *, may_be_of_image: bool = True) -> str:
-    """Identify the directory at a real path; empty if its file system records no birth times.
+    """Return a digest of the inode and birth time of the directory at a real path; empty without birth times.
 
     A file has the identity of its directory, because many programs save a file by replacing it.
     """
@@ -44,7 +44,7 @@ def identity_of(path: Path, *, may_be_of_image: bool = True) -> str:
 
 
 def identities_in(path: Path) -> list[str]:
-    """Identify a directory, and the local file systems that are mounted inside it."""
+    """Return the identities of a directory and of the local file systems that are mounted inside it."""
     directories = [path]
     for point, kind in sorted(mount_table.mount_points().items()):
         if path in point.parents and not is_network_file_system(kind):

@@ -31,7 +31,7 @@ def named(links: t.Sequence[str]) -> str:
 
 
 def _links(top: Path) -> t.Iterator[tuple[str, bytes]]:
-    """Find the symbolic links of a tree. Vanished and unreadable entries are skipped, because restic reports them."""
+    """Yield the path and target of each symbolic link in a tree. Vanished and unreadable entries are skipped: restic reports them."""
     start = os.fsencode(top)
     pending = [start]
     while pending:

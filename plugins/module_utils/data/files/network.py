@@ -43,7 +43,7 @@ def is_on_network(path: Path) -> bool:
 
 
 def remotes(volumes: t.Iterable[Json]) -> dict[str, str]:
-    """Return the remote of each network file system by its mount point, and of each volume on one by its name."""
+    """Return the identifier of the network storage behind each network mount point, and behind each volume by its name."""
     found = {}
     for point, (file_system, origin, directory) in mount_table.mount_origins().items():
         if is_network_file_system(file_system) and point != point.parent:
@@ -83,7 +83,7 @@ def _address(options: Json) -> str:
 
 
 def mount_volume(volume: Json) -> Path:
-    """Mount a volume as the engine would, until this process ends. Raises CopyFailed."""
+    """Mount a network volume as the engine would, until this process ends, and return the mount point. Raises CopyFailed."""
     point = MOUNT_POINTS / str(volume["Name"])
     options = volume["Options"]
     if point in mount_table.mount_points():

@@ -28,7 +28,7 @@ def parse_route(given: Json) -> list[Waypoint]:
 
 
 class RoutePlan:
-    """The entries to create. Paths resolve as if these existed, so that check mode sees what a real run will."""
+    """The links and directories to create. Paths resolve as if these existed, so that check mode sees what a real run will."""
 
     def __init__(self, data_root: Path) -> None:
         self.host = LocalPaths()
@@ -43,12 +43,12 @@ class RoutePlan:
         return self._planned[path].link if path in self._planned else self.host.link_at(path)
 
     def follow(self, source: Path | str, route: t.Sequence[Waypoint] = ()) -> list[Path]:
-        """Walk a path as if the missing links of this route were planned too."""
+        """Return the entries that a path passes, as if the missing links of its recorded route existed."""
         missing = {path: target for path, target in links_of(route).items() if self._lacks(path)}
         return walk(source, lambda path: missing.get(path) or self.link_at(path))
 
     def add(self, source: Path | str, route: t.Sequence[Waypoint], *, with_end: bool = False) -> list[Waypoint]:
-        """Plan what is missing on the way to a path, and return it. Plans nothing unless all of it can be created.
+        """Plan the missing directories and links on the way to a path, and return them. Plans nothing unless all can be created.
 
         Args:
             with_end: Also plan the directory that the path leads to. A template may have changed its name.
@@ -82,7 +82,7 @@ class RoutePlan:
             sync_directory(path.parent)
 
     def _lacks(self, path: Path) -> bool:
-        """Whether an entry is yet to be planned. The layout of the data root is left to the engine."""
+        """Whether a path is missing on this host and not yet planned. The layout of the data root is left to the engine."""
         is_of_engine = self._data_root in path.parents
         return path not in self._planned and not is_of_engine and self.host.is_absent(path)
 

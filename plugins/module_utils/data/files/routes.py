@@ -71,7 +71,7 @@ class LocalPaths:
         return next((directory for directory in (path, *path.parents) if directory in self._mounts), Path("/"))
 
     def route_of(self, source: Path | str) -> list[Waypoint]:
-        """Describe the route of a path, with its end if that is a directory. Empty if it is missing or on a share."""
+        """Return the directories and links that lead to a path, and the path if it is a directory. Empty if missing or on a share."""
         route = []
         try:
             for path in dict.fromkeys(walk(source, self.link_at)):

@@ -24,7 +24,7 @@ _KEPT = re.compile(
 
 
 def labels_files(directory: Path) -> bool:
-    """Whether new files in this directory get a label."""
+    """Whether new files in this directory get an SELinux label."""
     try:
         return LABEL in os.listxattr(directory if directory.exists() else directory.parent)
     except OSError:

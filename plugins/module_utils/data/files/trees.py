@@ -32,12 +32,12 @@ _SET_ASIDE = re.compile(r"\.(before-restore|before-move|failed-move)-\d{8}T\d{6}
 
 
 def entries_of(directory: Path) -> list[str]:
-    """Return the names in a directory that belong to the application."""
+    """Return the names in a directory that are application data, without the collection's own entries."""
     return [name for name in os.listdir(directory) if _is_data(name)]
 
 
 def has_content(path: Path, holes: t.Container[Path] = ()) -> bool:
-    """Whether a path is a file with bytes, or a tree with a regular file outside `holes`.
+    """Whether a path has data: a file that is not empty, or a tree with a regular file outside `holes`.
 
     Provisioning creates empty files, directories and links on a fresh host, so these are no sign of surviving data. Nor is
     what a restore has set aside. A directory that cannot be read counts as content, and so does a stalled share.
@@ -173,7 +173,7 @@ def copy_tree(source: Path, target: Path, *, attempted: str, timeout: float) -> 
 
 
 def copy_entries(source: Path, paths: t.Iterable[str], target: Path, *, attempted: str, timeout: float) -> None:
-    """Copy some relative paths of a tree, as copy_tree() does. Their parent directories must exist in the target."""
+    """Copy some relative paths of a tree with all metadata. Their parent directories must exist in the target."""
     require_reserve(target, attempted=attempted)  # each of many batches may end before the first look
     _copy(["--parents", f"--target-directory={target}", "--", *paths], target, attempted, timeout, source)
 

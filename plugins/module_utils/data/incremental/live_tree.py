@@ -42,13 +42,13 @@ class _TreeSurvey:
     recent: list[bytes] = dataclasses.field(default_factory=list)  #: other files with a ctime after the barrier
 
     def is_worth_leaving_out(self, files: int) -> bool:
-        """Whether the patterns for so many files cost less than the alternative, which at worst reads the whole tree."""
+        """Whether excluding so many files by pattern is cheaper than the alternative, which at worst reads the whole tree."""
         reading = self.entries * _FILE_TIME + self.size * _BYTE_TIME
         return files <= _MOST_LEFT_OUT and files * self.entries * _COMPARISON_TIME <= reading
 
 
 class LiveTree:
-    """The passes of one run over one tree. Each continues from the snapshot of the one before.
+    """Backs up a tree that is in use, in several passes. Each continues from the snapshot of the one before.
 
     Args:
         connect: Returns the repository for a pass, given the bytes of the tree and those that are new.
@@ -101,7 +101,7 @@ class LiveTree:
         self._store([*self._before.doubtful, *self._before.recent])
 
     def store_everything(self, *tags: str) -> DataSnapshot:
-        """Store each file as it is at some time during this call. Only the result gets the tags. Raises CopyFailed."""
+        """Take a complete snapshot, with each file as it is at some time during this call. Only it gets the tags. Raises CopyFailed."""
         self._begin()
         if self._before.doubtful or len(self._doubts) > _MOST_DOUBTS:
             self._store(self._before.doubtful)
@@ -133,7 +133,7 @@ class LiveTree:
         time.sleep(max(0.0, min(0.0, self._before.last_change / 1e9 - time.time()) + timestamps.WRITE_TIME))
 
     def read_stored(self, take: t.Callable[[StoredEntry], None]) -> None:
-        """Pass each file of the last snapshot to a function. Doubts that concern none of them are dropped."""
+        """Pass each file of the last snapshot to `take`. Doubts that concern none of them are dropped."""
         needed: set[tuple[int, int]] = set()
 
         def note(entry: StoredEntry) -> None:
@@ -146,7 +146,7 @@ class LiveTree:
         self._keep_doubts(sorted(needed))
 
     def is_in_doubt(self, ctime: int) -> bool:
-        """Whether the last snapshot may have other content than a file with this ctime."""
+        """Whether the last snapshot may have stale content for a file with this ctime."""
         return any(first <= ctime <= last for first, last in self._doubts)
 
     def is_settled(self, status: os.stat_result) -> bool:
@@ -154,7 +154,7 @@ class LiveTree:
         return not self._is_recent(status)
 
     def start_afresh(self) -> None:
-        """Let the next pass read everything."""
+        """Forget the parent snapshot, so that the next pass reads every file."""
         self._parents.forget()
         self._parent = None
 

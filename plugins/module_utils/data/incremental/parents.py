@@ -28,7 +28,7 @@ _MOST_PARENTS = 4
 
 @dataclasses.dataclass(frozen=True)
 class Parent:
-    """A snapshot of the live tree."""
+    """A snapshot of a live tree from which the next backup may continue."""
 
     snapshot: str
     barrier: int  #: that of its pass
@@ -46,7 +46,7 @@ class Parents:
         self._file = data_root / _DIRECTORY / f"{hashlib.sha256(os.fsencode(tree)).hexdigest()[:24]}.json"
 
     def usable(self, snapshots: t.Collection[str], reread_days: float) -> Parent | None:
-        """Return the newest parent that is among the snapshots of a repository, unless everything has to be read again."""
+        """Return the newest recorded parent snapshot that the repository still has; None if every file has to be read again."""
         for parent in self._read():
             is_recent = 0 <= time.time() - parent.read_at < reread_days * 86400
             if (

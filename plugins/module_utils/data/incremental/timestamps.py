@@ -57,7 +57,7 @@ def why_untrusted(root: Path) -> str:
 
 
 def set_barrier(root: Path) -> int:
-    """Return a time such that any later change to an entry with an older ctime is certain to update that ctime."""
+    """Flush a tree's file systems, and return a time such that any later change to an entry with an older ctime updates that ctime."""
     barrier = time.time_ns() - int(WRITE_TIME * 1e9)
     for path in _file_systems(root):
         trees.flush(path)

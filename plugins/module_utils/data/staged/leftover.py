@@ -27,7 +27,7 @@ Progress = t.Literal["unused", "downloaded", "moving", "moved"]
 
 
 class Leftover(Staging):
-    """The workspace of a location, whichever snapshot it has."""
+    """What an unfinished restore of any snapshot has left in the workspace of a location."""
 
     def __init__(self, volumes: Volumes, location: Location) -> None:
         super().__init__(volumes, location, "")
@@ -53,7 +53,7 @@ class Leftover(Staging):
 
     @property
     def lacks_previous_data(self) -> bool:
-        """Whether somebody has removed what the restore has set aside."""
+        """Whether somebody has removed the previous data that the restore had set aside."""
         is_replaced = self.was_moved or (self.progress == "moving" and self._has(EMPTIED))
         return is_replaced and bool(self.set_aside) and not os.path.lexists(self._previous)
 
@@ -79,7 +79,7 @@ class Leftover(Staging):
         sync_directory(self.workspace.path)
 
     def give_up(self) -> None:
-        """End a restore in place, and give the location its files as they are now. No container may use it. Idempotent."""
+        """Abandon a restore in place, and give the location its files as they are now. No container may use it. Idempotent."""
         if not self.is_ready:
             taken = self.taken_data
             if taken is None:
@@ -135,7 +135,7 @@ class Leftover(Staging):
             trees.flush(path)
 
     def _transfer(self, source: Path, target: Path, directory: Path) -> None:
-        """Move the entries of `source`, which corresponds to `directory` of the location. Skips the holes (see Staging)."""
+        """Move the entries of `source`, which stands for `directory` of the location, to `target`. Skips the holes (see Staging)."""
         for name in trees.entries_of(source):
             if directory / name in self.holes or trees.is_set_aside(name):
                 continue

@@ -38,7 +38,7 @@ def login_homes() -> set[Path]:
 
 
 def find_login_files() -> set[Path]:
-    """Return the real paths of those files, and the links that lead to them."""
+    """Return the real paths of the files that Ansible needs to log in, and the links that lead to them."""
     found = set()
     for home in login_homes():
         for path in (home / name for name in _NAMES):
@@ -49,7 +49,7 @@ def find_login_files() -> set[Path]:
 
 
 def has_logins(path: Path) -> bool:
-    """Whether a real path controls logins, or has any of those files."""
+    """Whether a real path controls logins, or is or contains a file that Ansible needs to log in."""
     return controls_logins(path) or any(path in (file, *file.parents) for file in find_login_files())
 
 

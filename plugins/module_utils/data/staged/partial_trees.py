@@ -74,7 +74,7 @@ def copy(source: Path, target: Path, excludes: Excludes, *, attempted: str, time
 
 
 def remove_acls(directory: Path | bytes) -> None:
-    """Keep new entries of a directory from inheriting permissions."""
+    """Remove the ACLs of a directory, so that new entries inherit no permissions."""
     for name in _ACLS:
         with contextlib.suppress(OSError):  # the directory has no such ACL
             os.removexattr(directory, name)
@@ -152,7 +152,7 @@ class _PartialCopy:
 
 
 def _walk(root: Path, excludes: Excludes) -> t.Iterator[tuple[str, os.stat_result | None]]:
-    """Yield each relative path with its status, which is None for an excluded one. Links are not followed."""
+    """Yield each relative path of a tree with its stat result, which is None for an excluded path. Links are not followed."""
     pending = [""]
     while pending:
         prefix = pending.pop()

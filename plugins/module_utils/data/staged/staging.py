@@ -51,7 +51,7 @@ LINEAGE = "lineage"
 
 
 class Staging:
-    """Stage one snapshot and move it into place.
+    """Downloads one snapshot into a workspace, and moves it into the place of a volume or a bind mount.
 
     `holes` are paths inside the location that belong to another copy or another file system. Nothing at or below a hole is
     moved, in either direction, and the directories above it stay where they are.
@@ -109,7 +109,7 @@ class Staging:
 
     @property
     def was_moved(self) -> bool:
-        """Whether content has been moved into place. A mount for which a snapshot has nothing is in place without that."""
+        """Whether downloaded content has been moved into place. A mount with nothing in the snapshot is in place without a move."""
         return self.is_in_place and self._has(ASIDE)
 
     @property
@@ -132,14 +132,14 @@ class Staging:
         return self.content / path.relative_to(self.location.path)
 
     def begin(self) -> Path:
-        """Return the empty workspace for a download."""
+        """Discard any earlier download, and return a new, empty workspace."""
         self.discard()
         if self.location.is_network:
             network_restores.remember(self._volumes, self.location.data)
         return self.workspace.create()
 
     def begin_or_continue(self) -> None:
-        """Keep the workspace if it has a part of this snapshot."""
+        """Prepare the workspace for a download, keeping a partial download of the same snapshot."""
         if not self.is_partial:
             replace_file(self.begin() / PARTIAL, self._snapshot.encode())
 
@@ -189,7 +189,7 @@ class Staging:
 
     @property
     def _is_mount_point(self) -> bool:
-        """Whether the directory itself must not be renamed. A directory on network storage counts as a mount point."""
+        """Whether the location's directory must not be renamed. A directory on network storage counts as a mount point."""
         return self.workspace.path.parent == self.location.path
 
     def _aside_name(self, reason: str = "") -> str:
@@ -204,7 +204,7 @@ class Staging:
         return self.set_aside
 
     def _clear_path(self) -> None:
-        """Set aside what is at the location as a whole. Empty directories and an empty file need not be kept."""
+        """Clear the location's path by setting its data aside as a whole. Empty directories and an empty file need not be kept."""
         path = self.location.path
         if not os.path.lexists(path):
             return
@@ -317,7 +317,7 @@ def copy_attributes(source: Path, target: Path) -> None:
 
 
 def _merge(old: Path, new: Path) -> None:
-    """Move the entries that a newer tree lacks into it, including excluded paths, which are in no snapshot."""
+    """Move the entries that `new` lacks from `old` into it, including excluded paths, which are in no snapshot."""
     if not os.path.lexists(new):
         old.rename(new)
     elif trees.is_directory(old) and trees.is_directory(new):

@@ -116,7 +116,7 @@ class Spool:
 
 
 class Cursor:
-    """Finds paths in a list that has the order of walk(). They must be asked for in that order too."""
+    """Looks up paths in a list that has the order of walk(). They must be asked for in that order too."""
 
     def __init__(self, rows: t.Iterable[Row]) -> None:
         self._rows = iter(rows)
@@ -147,7 +147,7 @@ class StoredEntry(t.NamedTuple):
 
 
 def read_snapshot(repository: DataRepository, snapshot: str, take: t.Callable[[StoredEntry], None]) -> None:
-    """Pass each entry of a snapshot with one tree to a function. Only the paths that pass is_utf8() are in order."""
+    """Pass each entry of a snapshot with one tree to `take`. Only the paths that pass is_utf8() are in order."""
 
     def parse(line: bytes) -> None:
         node = parse_listed_node(line)

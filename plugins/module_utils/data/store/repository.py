@@ -137,7 +137,7 @@ class DataRepository:
         self._is_cancelled.set()
 
     def for_transfer(self, subject: object, total: int = 0, seconds: float = math.inf) -> DataRepository:
-        """Return a copy with a time limit, and with the name and size for the progress display."""
+        """Return a copy of this repository with a time limit, and with the name and size for the progress display."""
         other = copy.copy(self)
         other._subject = str(subject)
         other._total = total
@@ -145,13 +145,13 @@ class DataRepository:
         return other
 
     def tagged(self, *tags: str) -> DataRepository:
-        """Return a copy that gives new snapshots these further tags."""
+        """Return a copy of this repository that adds these tags to new snapshots."""
         other = copy.copy(self)
         other._tags = [*self._tags, *tags]
         return other
 
     def keeping_reserve(self, staging: Path) -> DataRepository:
-        """Return a copy whose transfers end with Refused if the disk of a staged copy is about to fill.
+        """Return a copy of this repository whose transfers end with Refused if the disk of a staged copy is about to fill.
 
         A reflink copy grows during its upload, by every block that the application overwrites.
         """
@@ -179,7 +179,7 @@ class DataRepository:
         return self._version
 
     def require_open(self) -> None:
-        """Open the repository. Raises SwarmError if restic is too old, it cannot be reached, or the password is wrong."""
+        """Verify that the repository opens. Raises SwarmError if restic is too old, it cannot be reached, or the password is wrong."""
         self.require_program()
         self._restic.prepare(initialize=False, check_mode=True)
 
@@ -208,19 +208,19 @@ class DataRepository:
         return dataclasses.replace(own, snapshots=snapshots)
 
     def _source_of(self, snapshot: str, restic: ResticProgram) -> tuple[ResticProgram, str]:
-        """Direct restic to the repository that has a snapshot, and return it with the ID that the snapshot has there."""
+        """Return restic, directed to the repository that has a snapshot (the own or a lent one), and the snapshot's ID there."""
         for original, alias in self._lent_ids.items():
             if original.startswith(snapshot):
                 return restic.with_variables(self._of_loan), alias
         return restic, snapshot
 
     def missing_snapshots(self, ids: t.Iterable[str]) -> set[str]:
-        """Return those of these full IDs that the repository lacks. Raises as require_open() does."""
+        """Return the snapshots, among these full IDs, that the repository lacks. Raises as require_open() does."""
         listed = self.snapshot_ids()  # restic snapshots would skip those that it cannot read
         return set(ids) - listed
 
     def require_snapshots(self, wanted: t.Mapping[str, str]) -> None:
-        """Refuse if any of these snapshots is missing. `wanted` has what each contains, by ID."""
+        """Refuse a restore if the repository lacks any of these snapshots. `wanted` describes the content of each, by ID."""
         lost = self.missing_snapshots(wanted)
         missing = [f"{what} (snapshot {snapshot[:8]})" for snapshot, what in wanted.items() if snapshot in lost]
         if missing:
@@ -282,14 +282,14 @@ class DataRepository:
             raise CopyFailed("run restic backup", cause, remedy)
 
     def store_stream(self, source: t.IO[bytes]) -> DataSnapshot:
-        """Store what a pipe delivers. restic cannot tell whether the writer has failed, so the caller has to."""
+        """Store the bytes of a pipe as a snapshot. restic cannot tell whether the writer has failed, so the caller has to."""
         output = _BackupOutput(UploadMeter(f"storing {self._subject}", self._total))
         command = [*self._backup, "--stdin", f"--stdin-filename={STREAM}"]
         self._restic.with_stall(self._stream_stall).run_once(command, source=source, output=line_by_line(output.take))
         return output.snapshot()
 
     def changed_paths(self, before: str, after: str) -> set[str]:
-        """Return the absolute paths in a snapshot that an earlier one lacks, or has with another type or other content IDs."""
+        """Return the absolute paths that are new in the snapshot `after`, or have another type or other content IDs than in `before`."""
         changed = set()
         is_whole = False
 
@@ -306,14 +306,14 @@ class DataRepository:
         return changed
 
     def list_tree(self, snapshot: str, paths: t.Sequence[Path], output: t.IO[bytes]) -> None:
-        """Write a line of JSON for the snapshot, and one for each entry at or below these absolute paths in it."""
+        """List a snapshot to `output` as JSON lines: one for the snapshot, and one for each entry at or below these absolute paths."""
         restic, snapshot = self._source_of(snapshot, self._restic)
         restic.run(["ls", "--json", "--no-lock", "--recursive", snapshot, *map(str, paths)], output=output)
 
     def restore_tree(
         self, snapshot: str, directory: Path, paths: t.Sequence[Path] = (), *, verify: bool = False
     ) -> None:
-        """Restore a snapshot of store_tree() as an entry of this directory: all of it, or these absolute paths in it."""
+        """Restore the snapshot of a tree as an entry of this directory: the whole tree, or only these absolute paths in it."""
         options = ["--sparse"] if self.restores_holes else []
         options += ["--verify"] if verify else []
         options += [f"--include={literal(str(path))}" for path in paths]
@@ -347,7 +347,7 @@ class DataRepository:
         restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{STREAM}"], output=target)
 
     def read_all(self, snapshot: str, entry: str, output: t.IO[bytes] | None = None) -> None:
-        """Download and decrypt all content of a snapshot, which restic compares with its hashes. Only `output` gets it."""
+        """Verify a snapshot's content against its hashes by downloading and decrypting it. Only `output` gets the content."""
         restic, snapshot = self._source_of(snapshot, self._downloading())
         restic.run_once(["dump", "--quiet", "--no-lock", snapshot, f"/{entry}"], output=output)
 
@@ -372,7 +372,7 @@ class DataRepository:
 
 
 def _loan_variables(address: str, password: str, cache: Path) -> dict[str, str]:
-    """Return the variables with which restic reads a loan. Its cache is of no use afterwards, because each loan has its own key."""
+    """Return the variables with which restic reads a lent repository. Its cache is temporary, because each loan has its own key."""
     directory = cache / "quorate-swarm-loan"
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
     return {"RESTIC_REPOSITORY": address, "RESTIC_PASSWORD": password, "RESTIC_CACHE_DIR": str(directory)}
@@ -388,7 +388,7 @@ def parse_listed_node(line: bytes) -> dict[str, t.Any] | None:
 
 
 class _BackupOutput:
-    """Follows what restic backup --json prints."""
+    """Parses the output of restic backup --json into progress and the new snapshot."""
 
     def __init__(self, meter: Meter) -> None:
         self._meter = meter

@@ -14,5 +14,5 @@ _DIGITS = 16
 
 
 def label_of(place: str) -> str:
-    """Return the name of the label for a directory, or for an address without credentials."""
+    """Return the name of the swarm label that records a repository, given its directory or its address without credentials."""
     return PREFIX + hashlib.sha256(place.encode(errors="surrogateescape")).hexdigest()[:_DIGITS]

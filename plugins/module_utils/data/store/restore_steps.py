@@ -44,7 +44,7 @@ class VolumeStep:
 
 @dataclasses.dataclass(frozen=True)
 class SnapshotStep:
-    """A snapshot with its destinations. That of a dump may have several."""
+    """A snapshot with the volumes or paths that it fills. A dump may have several."""
 
     snapshot: str
     entry: str

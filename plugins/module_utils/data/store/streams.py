@@ -21,7 +21,7 @@ _PADDING = 22 * 512
 
 
 def store_chunks(repository: DataRepository, chunks: t.Iterator[bytes]) -> DataSnapshot | None:
-    """Store a stream; None if it is empty. The caller has to know whether the stream was whole.
+    """Store a stream as a snapshot, and return the snapshot; None for an empty stream. The caller has to know whether the stream was whole.
 
     Raises CopyFailed if restic fails, or counts other bytes than it was given.
     """
@@ -75,7 +75,7 @@ class Delivered(t.NamedTuple):
 
 
 def deliver(repository: DataRepository, snapshot: str, write: t.Callable[[bytes], object], *, size: int) -> Delivered:
-    """Pass a stored stream to a function. Raises CopyFailed unless it has `size` bytes; 0 stands for an unknown size."""
+    """Download a stored stream into `write`. Raises CopyFailed unless it has `size` bytes; 0 stands for an unknown size."""
     counter = _Counter(write)
     repository.restore_stream(snapshot, t.cast("t.IO[bytes]", counter))
     if size and counter.size != size:

@@ -25,7 +25,7 @@ _SAMPLE = 100
 def read_copies(
     root: Path, volumes: t.Mapping[str, Path], paths: t.Iterable[str], shared: t.Collection[str]
 ) -> list[DataCopy]:
-    """Describe these volumes and paths, and the paths that have a lineage. Shared storage is not touched: it may hang.
+    """Return the age and lineage of these volumes and paths, and of all paths with a lineage. Shared storage may hang, and is not read.
 
     Args:
         root: The engine's data root.
@@ -54,7 +54,7 @@ def read_copies(
 
 
 def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
-    """Add the timestamps to the description of a copy.
+    """Return the description of a copy with the times at which it was created, filled and last written.
 
     Change times are used because copying cannot preserve them.
 

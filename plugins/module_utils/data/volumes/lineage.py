@@ -36,7 +36,7 @@ _OF_PATHS = "quorate-swarm-lineage"
 
 @dataclasses.dataclass(frozen=True)
 class Lineage:
-    """The record of one volume or bind mount."""
+    """The record of which data one volume or bind mount holds."""
 
     kind: str
     source: str
@@ -97,14 +97,14 @@ def write_lineage(
 
 
 def recorded_identity(volumes: Volumes, location: Location) -> str:
-    """Identify the directory of some data for its record. A volume beside its record has the same identity on any machine."""
+    """Return the directory identity to store in a lineage record. A volume beside its record has the same identity on any machine."""
     directory = volumes.directory(location.data.source)
     is_beside_record = location.is_in_data_root and not directory.is_symlink() and not is_mount_point(location.path)
     return identity_of(location.path, may_be_of_image=not is_beside_record)
 
 
 def vouched_until(volumes: Volumes, location: Location) -> int:
-    """Return the time up to which the data continues all its backups, in nanoseconds since 1970; 0 without a record.
+    """Return the time up to which the data is known to descend from all its backups, in nanoseconds since 1970; 0 without a record.
 
     A disk that was rolled back to a snapshot has an earlier time than the backups that were made since.
     """
@@ -126,7 +126,7 @@ def lineage_file(volumes: Volumes, location: Location) -> Path:
 
 
 def replace_record(file: Path, content: bytes | None) -> None:
-    """Write or remove a record. Its directory keeps its time, which shows when the engine created a volume."""
+    """Write or remove a lineage record. Its directory keeps its time, which shows when the engine created a volume."""
     file.parent.mkdir(mode=0o700, exist_ok=True)
     directory = file.parent.stat()
     if content is None:
@@ -141,13 +141,13 @@ def _mount_of(location: Location) -> str:
 
 
 def read_lineage(volumes: Volumes, location: Location) -> str:
-    """Return the lineage of a volume or a path; empty if it has none."""
+    """Return the lineage ID of a volume or a path; empty if it has none."""
     record = current_record(volumes.root, location)
     return record.id if record else ""
 
 
 def read_lineages(root: Path) -> list[Lineage]:
-    """Return the records below a data root, one for each volume and path. Raises OSError.
+    """Return the lineage records below a data root, one for each volume and path. Raises OSError.
 
     The record of a path remains when its content is removed.
     """
@@ -157,14 +157,14 @@ def read_lineages(root: Path) -> list[Lineage]:
 
 
 def current_record(root: Path, location: Location) -> Lineage | None:
-    """Return the record of a volume or a path, if it has one."""
+    """Return the lineage record of a volume or a path; None if it has none."""
     if location.is_in_data_root:
         return _read(root / "volumes" / location.data.source / _OF_VOLUME)
     return next(iter(_valid(root.glob(f"{_OF_PATHS}/{_digest(str(location.data))}-*.json"))), None)
 
 
 def _valid(files: t.Iterable[Path]) -> list[Lineage]:
-    """Read these records, and keep for each path the one of its innermost mounted file system."""
+    """Read these lineage records, and keep for each path the record of its innermost mounted file system."""
     mounts = mount_table.mount_points()
     records = [
         record for record in map(_read, sorted(files)) if record and (not record.mount or Path(record.mount) in mounts)

@@ -63,11 +63,11 @@ class Location:
 
     @property
     def is_private_mount(self) -> bool:
-        """Whether only this process sees its path, and the engine does not."""
+        """Whether the location is on a mount that only this process sees, and the engine does not."""
         return self.path.parent == network.MOUNT_POINTS
 
     def is_mounted_by(self, mount: Json) -> bool:
-        """Whether a container's mount gives access to it. Tools that mount the whole host or all volumes do not count."""
+        """Whether a container's mount gives access to this location. Mounts of the whole host or all volumes do not count."""
         if mount.get("Type") == "volume":
             return self.data == LocalData("volume", mount.get("Name") or "")
         if mount.get("Type") != "bind" or is_system_mount(mount, self.data_root):
@@ -81,12 +81,12 @@ def is_system_mount(mount: Json, data_root: Path | None) -> bool:
 
 
 def content_path(volume: Json, *, wait: bool = False) -> Path:
-    """Return where a local volume of the API has its content, without symbolic links. See real_path() for `wait`."""
+    """Return the real path of the content of a local volume of the API. See real_path() for `wait`."""
     return real_path(bound_path(volume.get("Options") or {}) or volume["Mountpoint"], wait=wait)
 
 
 def own_purpose(volume: Json) -> str:
-    """Return the value of OWN_VOLUME for a volume of the API; empty if this collection has not created it.
+    """Return why this collection has created a volume (the label OWN_VOLUME); empty for any other volume.
 
     A scratch volume is also known by its name, because the engine drops the labels when a forced removal fails.
     """
@@ -127,7 +127,7 @@ class Volumes:
         return self._find(name) is not None
 
     def locate(self, given: Json) -> Location:
-        """Locate data that is given by DATA_OPTIONS. A missing volume will get the given `options` and `labels`.
+        """Find a volume or path of DATA_OPTIONS on this host. A missing volume will get the given `options` and `labels`.
 
         With `network`, it must be network storage, which is mounted if necessary. Raises SwarmError.
         """
@@ -173,7 +173,7 @@ class Volumes:
         return locations
 
     def directory(self, name: str) -> Path:
-        """Return the entry of a volume in the data root, which may be a link."""
+        """Return the path of a volume's `_data` in the data root, which may be a link."""
         return self.root / "volumes" / name / "_data"
 
     def users(self) -> list[tuple[Path, Json]]:
@@ -236,7 +236,7 @@ class Volumes:
             trees.remove_tree(directory)
 
     def scratch_names(self) -> list[str]:
-        """Return the temporary volumes of this collection."""
+        """Return the names of this collection's temporary volumes."""
         return [volume["Name"] for volume in volumes_of(self._engine) if own_purpose(volume) == "scratch"]
 
 
@@ -283,5 +283,5 @@ def name_of(container: Json) -> str:
 
 
 def service_of(container: Json) -> str:
-    """Return the ID of the service; empty for a standalone container."""
+    """Return the ID of a container's service; empty for a standalone container."""
     return str((container.get("Labels") or {}).get("com.docker.swarm.service.id", ""))

@@ -71,7 +71,7 @@ def holder() -> Holder | None:
 def hold_data_lock(
     run: Json | None = None, *, reserve: bool = False, check: bool = False, attempted: str = "get the data lock"
 ) -> t.Iterator[None]:
-    """Let no other backup, restore or verification of data run on this host. Raises Refused.
+    """Hold the host's data lock for the block, so that no other backup, restore or verification of data runs. Raises Refused.
 
     Args:
         run: The option `run` of the module.

@@ -16,7 +16,7 @@ from .locations import Location
 
 
 def describe_parents(location: Location) -> list[str]:
-    """Return `UID:GID:MODE` of each parent directory, the nearest first.
+    """Return `UID:GID:MODE` of each directory above a location, the nearest first.
 
     The names may differ on another host, because of templates.
     """

@@ -76,7 +76,7 @@ class Meter:
 
 
 class UploadMeter(Meter):
-    """restic backup reports what it has read, which is some packs ahead of what has arrived. So the end has no estimate."""
+    """Shows an upload's progress, without an estimate at the end: restic reports what it has read, some packs ahead of what has arrived."""
 
     def update(self, done: int) -> None:
         if self.total and self.total - done < PACK_SIZE:

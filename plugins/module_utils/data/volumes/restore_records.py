@@ -36,7 +36,7 @@ _RECORD = {
 
 
 class RestoreRecords:
-    """The records of one host, by real path. A file that cannot be read is ignored, and set aside by save()."""
+    """The outcomes of restores on one host, by real path. A file that cannot be read is ignored, and set aside by save()."""
 
     def __init__(self, root: Path) -> None:
         self._file = root / _FILE
@@ -97,7 +97,7 @@ class RestoreRecords:
         self._postponed[str(path)] = snapshot
 
     def note_undecided(self, path: Path, sources: t.Iterable[str], *, may_be_newer: bool = False) -> None:
-        """Keep parked services away from content that is not known to be their data."""
+        """Record that a path's content is not known to be the data of the parked services, so that they stay parked."""
         self._undecided[str(path)] = {
             "sources": sorted(sources),
             "directory": identity_of(path),
@@ -108,7 +108,7 @@ class RestoreRecords:
         return str(path) in self._undecided
 
     def is_same_undecided(self, path: Path) -> bool:
-        """Whether a path still has the directory that was found without proof, and not a disk that was attached since."""
+        """Whether an undecided path still has the same directory, and not a disk that was attached since."""
         return self.is_undecided(path) and self._undecided[str(path)]["directory"] == identity_of(path)
 
     def is_undecided_and_may_be_newer(self, path: Path) -> bool:
@@ -121,7 +121,7 @@ class RestoreRecords:
         return sorted({source for entry in self._undecided.values() for source in entry["sources"]})
 
     def note_given_up(self, path: Path) -> None:
-        """Let whatever is written to a postponed or undecided path count as its data."""
+        """Forget that a path is postponed or undecided, so that whatever is written there counts as its data."""
         self._postponed.pop(str(path), None)
         self._undecided.pop(str(path), None)
 

@@ -22,7 +22,7 @@ _AWAITING = "quorate-swarm-awaiting-data"
 
 
 class VolumeGuard:
-    """The guard of one volume. `root` is the engine's data root."""
+    """Keeps containers off one empty volume by renaming its directory. `root` is the engine's data root."""
 
     def __init__(self, root: Path, name: str) -> None:
         self._path = root / "volumes" / name / "_data"
@@ -44,7 +44,7 @@ class VolumeGuard:
             sync_directory(self._path.parent)
 
     def lift(self) -> None:
-        """Give the volume its empty directory back, or remove that if the volume has another one by now."""
+        """Make the volume mountable again: rename its empty directory back, or remove that if the volume has a new one."""
         if self.is_set:
             self._renamed.rename(self._path)
             sync_directory(self._path.parent)

@@ -74,7 +74,7 @@ class Workspace:
 
     @property
     def disk(self) -> Path:
-        """An existing directory on its file system."""
+        """An existing directory on the workspace's file system."""
         return next(path for path in (self.path, *self.path.parents) if path.exists())
 
     def create(self) -> Path:

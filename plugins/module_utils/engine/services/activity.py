@@ -143,7 +143,7 @@ def _outcomes(history: t.Iterable[Task]) -> list[str]:
 
 
 def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
-    """Classify one slot, or one node of a global service. `history` begins with its current task."""
+    """Return the activity of one slot, or of one node of a global service. `history` begins with its current task."""
     current = history[0]
     purpose = purpose_of(spec)
     last_outcome = next(iter(_outcomes(history)), "")
@@ -165,7 +165,7 @@ def _of_position(spec: Json, history: t.Sequence[Task]) -> Activity:
 
 
 def _without_task(spec: Json, last: Task, purpose: Purpose) -> Activity:
-    """Classify a slot or node whose last task has no successor."""
+    """Return the activity of a slot or node whose last task has no successor."""
     if last.state == "complete" and purpose is not Purpose.SERVER:
         awaits_restart = last.desired not in REPLACED and is_restarted(spec, "complete") and not is_job(spec)
         return Activity.RESTING if is_scheduled(spec) or awaits_restart else Activity.FINISHED

@@ -82,7 +82,7 @@ def creation_order(kind: str, body: Json) -> tuple[bool, bool, str]:
 
 
 def with_created(live: Objects, kind: str, body: Json) -> Objects:
-    """Add a created or replaced object to the objects of a swarm, as far as obstacles() needs it."""
+    """Return the objects of a swarm with a created or replaced object added, in the detail that obstacles() needs."""
     created = {"Spec": body, "Endpoint": body.get("EndpointSpec")} if kind == "services" else body
     return {**live, kind: [*(found for found in live[kind] if name_of(found) != body["Name"]), created]}
 

@@ -60,13 +60,13 @@ class SchedulerNode:
         return cls(node, facts, plugins, (int(resources.get("NanoCPUs") or 0), int(resources.get("MemoryBytes") or 0)))
 
     def with_node(self, node: Node) -> SchedulerNode:
-        """Return a copy with the role, availability and labels of a changed node."""
+        """Return a copy of this node with the role, availability and labels of `node`."""
         facts = {name: value for name, value in self.facts.items() if not name.startswith("node.labels.")}
         facts.update({f"node.labels.{name}": value for name, value in node.labels.items()})
         return dataclasses.replace(self, node=node, facts={**facts, "node.role": node.role})
 
     def has(self, name: str, value: str) -> bool:
-        """Whether an attribute has this value, ignoring case. A missing label equals the empty string."""
+        """Whether an attribute of the node has this value, ignoring case. A missing label equals the empty string."""
         return _plain(self.facts.get(name, "")) == _plain(value)
 
     def meets(self, constraint: str) -> bool:

@@ -97,7 +97,7 @@ def restart_policy(spec: Json) -> Json:
 
 
 def restart_condition(spec: Json) -> str:
-    """`any`, `on-failure` or `none`."""
+    """Return the restart condition of a service: `any`, `on-failure` or `none`."""
     return str(restart_policy(spec).get("Condition") or "any")
 
 

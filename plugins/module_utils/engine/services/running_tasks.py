@@ -61,7 +61,7 @@ def running_tasks(tasks: t.Iterable[Task], nodes: t.Iterable[Node]) -> list[Task
 
 
 def is_crash_looping(current: Task, group: t.Sequence[Task], seconds_ago: int = 0) -> bool:
-    """Whether the last predecessors of a task crashed, and it had not outlived them when the tasks were listed."""
+    """Whether a task is in a crash loop: its last predecessors crashed, and it had not outlived them when the tasks were listed."""
     predecessors = [task for task in group if task.state in ENDED][:_CRASHES_OF_A_LOOP]
     if current.is_job or len(predecessors) < _CRASHES_OF_A_LOOP:
         return False
@@ -130,7 +130,7 @@ def has_all_tasks(service: Json, tasks: t.Iterable[Task] = ()) -> bool:
 
 
 def with_true_counts(services: t.Iterable[Json], tasks: t.Iterable[Task], running: t.Iterable[Task]) -> list[Json]:
-    """Correct the ServiceStatus of each service.
+    """Return the services with their counts of running and desired tasks (ServiceStatus) corrected.
 
     Docker leaves a global task out of the desired ones while it waits for its restart, so a crash loop shows as 0/0.
     """

@@ -50,7 +50,7 @@ class Policy:
 
     @classmethod
     def from_options(cls, options: Json, prefix: str = "") -> Policy:
-        """Read the options of a module (argspec.VOLUMES), or with the prefix `swarm_` the variables of a site."""
+        """Read the policy from the options of a module (argspec.VOLUMES), or with the prefix `swarm_` from a site's variables."""
 
         def patterns(name: str) -> tuple[str, ...]:
             return tuple(pattern.strip() for pattern in options.get(prefix + name) or ())
@@ -71,7 +71,7 @@ class LocalData:
 
     @property
     def selector(self) -> str:
-        """How a user names it in a variable such as restore_data."""
+        """The name by which a user selects this data in a variable such as restore_data."""
         return f"volume/{self.source}" if self.kind == "volume" else self.source
 
 
@@ -204,7 +204,7 @@ def _is_local(mount: Json, harmless: t.Iterable[str]) -> bool:
 
 
 def _patterns_for(service: str, declared: t.Iterable[str]) -> list[str]:
-    """Return the patterns that apply to a service, without their `SERVICE:`."""
+    """Return the declared volume patterns that apply to a service, without their `SERVICE:`."""
     patterns = []
     for entry in filter(None, declared):
         owner, pattern = entry.split(":", 1) if ":" in entry and not entry.startswith("/") else ("*", entry)

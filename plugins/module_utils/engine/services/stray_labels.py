@@ -26,7 +26,7 @@ class StrayLabel:
 
 
 def stray_labels(spec: Json) -> t.Iterator[StrayLabel]:
-    """Yield the ineffective labels of a service. One that the service also has in the right form does no harm."""
+    """Yield a service's misspelt or misplaced labels of this collection, unless the service also has them in the right form."""
     of_service = spec.get("Labels") or {}
     of_container = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Labels") or {}
     for name in sorted({*of_service, *of_container}):

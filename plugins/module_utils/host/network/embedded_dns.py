@@ -38,7 +38,7 @@ _MOST_TIMEOUTS = 3
 
 
 def resolve(namespace: Path, names: t.Iterable[str]) -> dict[str, list[str]]:
-    """Return the IPv4 addresses of each name. A name that could not be asked is absent. Needs dnspython.
+    """Ask the embedded DNS for each name's IPv4 addresses. A name that could not be asked is absent. Needs dnspython.
 
     Raises OSError without root, and if no server listens in the namespace.
     """

@@ -24,7 +24,7 @@ def uses_iptables(config: DaemonConfig) -> bool:
 
 
 def has_engine_rules(run: Runner, *, masquerades: bool) -> bool | None:
-    """Whether packets of the gateway bridge are forwarded and, if they should be, masqueraded. None if unreadable."""
+    """Whether iptables forwards the gateway bridge's packets and, if it should, masquerades them. None if the rules are unreadable."""
     verdict = _has_rules(run, "iptables", masquerades)
     if verdict is False:
         return any(_has_rules(run, program, masquerades) for program in _variants())

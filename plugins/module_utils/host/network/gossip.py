@@ -95,7 +95,7 @@ def send(keyring: Keyring, address: Address, message: bytes) -> None:
 
 
 def _exchange(address: Address, request: bytes) -> bytes:
-    """Send a request and read the response. The engine closes the connection once it has acted on the request."""
+    """Send a gossip request, and return the response. The engine closes the connection once it has acted on the request."""
     with socket.create_connection(address, timeout=_TIMEOUT) as connection, connection.makefile("rb") as stream:
         connection.sendall(request)
         return stream.read(_MOST_BYTES)

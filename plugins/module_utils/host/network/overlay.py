@@ -92,7 +92,7 @@ def largest_packets(
 
 
 class _Echoes:
-    """One measurement. The sequence number of a request is its size."""
+    """Measures the largest packet that reaches each node, with ICMP echo requests. The sequence number of a request is its size."""
 
     def __init__(self, icmp: socket.socket, endpoints: t.Mapping[str, t.Sequence[str]], mtu: int) -> None:
         self._icmp = icmp

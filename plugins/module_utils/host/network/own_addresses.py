@@ -15,7 +15,7 @@ from .addresses import ENGINE_INTERFACES, HostAddress
 
 @dataclasses.dataclass(frozen=True)
 class OwnAddresses:
-    """The addresses at which other nodes reach a host. `in` applies the rule.
+    """The addresses at which other nodes reach a host. The operator `in` tests whether an address leads to the host.
 
     Attributes:
         assigned: The addresses of its interfaces.

@@ -27,7 +27,7 @@ _PROBE = "import sys; sys.path[:] = filter(None, sys.path); exec(sys.argv[1]); i
 
 
 def probe(run: Runner, python: str | Path) -> dict[str, str]:
-    """Return the library problems of an interpreter. A new process sees what has just been installed."""
+    """Test an interpreter's libraries, and return their problems. A new process sees what has just been installed."""
     status = 1
     output = ""
     if os.path.exists(python):
@@ -54,7 +54,7 @@ def require_buildable(wheels: str | None) -> None:
 
 
 def build(run: Runner, wheels: str | None) -> None:
-    """Create or replace the environment. It gets its name only after its libraries have passed the tests."""
+    """Create or replace the private virtual environment. It gets its name only after its libraries have passed the tests."""
     target = private_environment.location()
     unfinished = target.with_name(f"{target.name}.unfinished")
     python = unfinished / "bin/python"
@@ -100,7 +100,7 @@ def _pip_install(python: Path, wheels: str | None) -> list[str]:
 
 
 def remove() -> None:
-    """Remove the environment if it exists."""
+    """Remove the private virtual environment, if it exists."""
     target = private_environment.location()
     if target.exists():
         with translate_os_errors(f"remove {target}"):

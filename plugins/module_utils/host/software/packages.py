@@ -83,7 +83,7 @@ class PackageManager:
         raise NotImplementedError
 
     def can_install(self, names: t.Sequence[str]) -> bool:
-        """Whether install() would add something, and can provide all of these without changing ENGINE_PACKAGES."""
+        """Whether install() would add something, and can provide all these packages without changing ENGINE_PACKAGES."""
         raise NotImplementedError
 
     def install(self, names: t.Sequence[str]) -> None:
@@ -107,7 +107,7 @@ class PackageManager:
         raise NotImplementedError
 
     def upgrades(self) -> list[str]:
-        """Return the packages that an upgrade of all would change."""
+        """Return the packages that a full upgrade would change."""
         raise NotImplementedError
 
     def wants_reboot(self) -> bool:
@@ -127,7 +127,7 @@ class Apt(PackageManager):
     _INSTALL = ("install", "--no-install-recommends", "--no-upgrade", "--no-remove")
 
     def _run_when_unlocked(self, *argv: str) -> str:
-        """Repeat a command while another process has a lock. DPkg::Lock::Timeout covers neither lists nor downloads."""
+        """Run an apt command, retrying while another process has a lock. DPkg::Lock::Timeout covers neither lists nor downloads."""
         outputs = []
 
         def lock_error() -> str:

@@ -15,12 +15,12 @@ PYTHON = f"python{sys.version_info.major}.{sys.version_info.minor}"
 
 
 def location() -> Path:
-    """Return the environment of the running interpreter, which need not exist."""
+    """Return the directory of the private environment for the running interpreter; the directory need not exist."""
     return ROOT / PYTHON
 
 
 def python() -> Path:
-    """Return the interpreter of that environment."""
+    """Return the path of the private environment's interpreter."""
     return location() / "bin/python"
 
 

@@ -34,7 +34,7 @@ class Requirement:
 
     @property
     def package(self) -> str:
-        """Its package in this host's distribution."""
+        """The name of the requirement's package in this host's distribution."""
         return self.apt if shutil.which("apt-get") else self.dnf
 
 
@@ -95,7 +95,7 @@ def find_program(name: str) -> str | None:
 
 
 def program_problems(optional: t.Iterable[str] = ()) -> dict[str, str]:
-    """Say what is wrong with the required programs, and with these optional ones."""
+    """Return the problem of each required or listed optional program that is missing or unsupported, by name."""
     problems = {}
     for name in (*PROGRAMS, *optional):
         path = find_program(name)

@@ -25,7 +25,7 @@ from .segments import Content, metadata_of, segment_name, write_segment
 
 
 def change_address(state_dir: Path, keys: RaftKeys, address: str) -> None:
-    """Give the manager another address, `IP:port`, throughout its history. Memory does not grow with the store.
+    """Give the manager another raft address, `IP:port`, throughout its store. Memory does not grow with the store.
 
     Only for a copy on which no engine runs, and whose other managers are gone: they would keep the old address. After an
     error the copy is unusable. Damaged segments and snapshots from before the newest snapshot are removed.
@@ -52,7 +52,7 @@ def change_address(state_dir: Path, keys: RaftKeys, address: str) -> None:
 
 
 def _drop_history(state_dir: Path, *, before: wal.Segment) -> None:
-    """Remove the segments before this one, and the snapshots that need them."""
+    """Remove the WAL segments older than `before`, and the snapshots that need them."""
     for path in before.path.parent.glob("*.wal"):
         if path.name < before.path.name:
             path.unlink()
@@ -62,7 +62,7 @@ def _drop_history(state_dir: Path, *, before: wal.Segment) -> None:
 
 
 class _Rewrite:
-    """Rewrites the files of one store. Segments have to come in order, because their checksums form a chain."""
+    """Rewrites the manager's address in the files of one store. Segments must come in order, because their checksums form a chain."""
 
     def __init__(self, keys: RaftKeys, raft_id: int, address: str) -> None:
         self._keys = keys
@@ -77,7 +77,7 @@ class _Rewrite:
         self._read_crc = self._written_crc = 0
 
     def rewrite_segments(self, segments: t.Sequence[wal.Segment], *, ends_log: bool) -> None:
-        """Replace one segment at a time, so that the disk needs room for only one more."""
+        """Rewrite WAL segments with the new address, one at a time, so that the disk needs room for only one more."""
         for segment in segments:
             is_last = ends_log and segment is segments[-1]
             written = segment.path.with_name("moved.tmp")
@@ -116,7 +116,7 @@ class _Rewrite:
                 yield record.type, data
 
     def _entry(self, data: bytes) -> bytes:
-        """Rewrite a raftpb.Entry{Type=1, Data=4}, which holds a sealed raftpb.ConfChange{node_id=3, context=4}."""
+        """Put the new address into a raftpb.Entry{Type=1, Data=4}, which holds a sealed raftpb.ConfChange{node_id=3, context=4}."""
         entry = Region.of(data)
         if entry.integer(1) == MEMBERS:
             with contextlib.suppress(DecryptionFailed):  # before the newest snapshot, its key may be gone
@@ -126,7 +126,7 @@ class _Rewrite:
         return data
 
     def _member(self, member: Region) -> bytes:
-        """Rewrite an api.RaftMember{raft_id=1, addr=3}."""
+        """Put the new address into an api.RaftMember{raft_id=1, addr=3}, if that member is this manager."""
         return member.replaced({3: [self._address]}) if member.integer(1) == self._raft_id else member.octets()
 
     def rewrite_snapshot(self, path: Path) -> None:
@@ -134,7 +134,7 @@ class _Rewrite:
             reseal(checked_snapshot(path), self._keys, self._store)
 
     def _store(self, plain: Region) -> t.Iterator[Region]:
-        """Rewrite an api.Snapshot{membership=2{members=1}, store=3}. The store passes through unparsed."""
+        """Put the new address into an api.Snapshot{membership=2{members=1}, store=3}. The store passes through unparsed."""
         if 2 not in plain.last:
             raise ProtobufError("it lists no managers")
         for number, value in plain.fields():

@@ -95,7 +95,7 @@ def commit_all(state_dir: Path) -> None:
 
 
 def _append_after(state_dir: Path, found: RaftPosition, kept: int, added: t.Sequence[bytes]) -> None:
-    """Add a segment whose entries follow the index `kept`, and which commits all up to its end."""
+    """Add a WAL segment with the entries `added` after the index `kept`, and mark every entry as committed."""
     last = segments_from(state_dir, None)[-1]
     end = crc = 0
     for record in records(last, crc=0, is_last=True):

@@ -24,7 +24,7 @@ _OVERHEAD = 32
 
 
 def rebuild(saved: Salvage, owner: RaftMember, target: Path) -> None:
-    """Write the snapshot and the log into the state directory `target`, which has no raft store yet."""
+    """Write the salvaged snapshot and log into the state directory `target`, which has no raft store yet."""
     for name in (RAFT, WAL, SNAPSHOTS):
         (target / name).mkdir(mode=0o700)
     snapshot = saved.snapshot
@@ -49,7 +49,7 @@ def rebuild(saved: Salvage, owner: RaftMember, target: Path) -> None:
 
 
 def _batches(entries: t.Iterable[LocatedEntry]) -> list[list[LocatedEntry]]:
-    """Return the entries of each segment, at least one list. The last segment must not be full, or the next counts as missing."""
+    """Split entries into WAL segments, at least one. The last segment must not be full, or the next counts as missing."""
     batches: list[list[LocatedEntry]] = [[]]
     size = 0
     for entry in entries:

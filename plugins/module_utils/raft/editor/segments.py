@@ -17,7 +17,7 @@ Content = tuple[int, bytes]
 
 
 def metadata_of(segment: wal.Segment) -> bytes:
-    """Return the member that owns a log, as every segment records it at its beginning."""
+    """Return a WAL segment's metadata record, which names the raft member that owns the log."""
     return next(record.data for record in wal.records(segment, crc=0, is_last=False) if record.type == wal.METADATA)
 
 

@@ -28,7 +28,7 @@ def drained_nodes(spec: Json) -> list[str]:
 
 
 def with_draining(spec: Json, node_ids: t.Iterable[str]) -> dict[str, t.Any]:
-    """Exclude these nodes, in place of those of an earlier drain. Raises Refused."""
+    """Return a spec that keeps tasks off these nodes, in place of the nodes of an earlier drain. Raises Refused."""
     require_not_placing(spec, "move tasks off the nodes to drain")
     excluded = sorted(node_ids)
     labelled = with_label(without_draining(spec), DRAINING, " ".join(excluded))
@@ -36,5 +36,5 @@ def with_draining(spec: Json, node_ids: t.Iterable[str]) -> dict[str, t.Any]:
 
 
 def without_draining(spec: Json) -> dict[str, t.Any]:
-    """Undo with_draining(). Raises Refused for an unreadable label."""
+    """Return a spec without the label and the constraints of a drain. Raises Refused for an unreadable label."""
     return without_added_constraints(without_label(spec, DRAINING), exclusions(drained_nodes(spec)))

@@ -61,17 +61,17 @@ class Hold:
 
     @property
     def added(self) -> list[str]:
-        """All constraints that it adds."""
+        """All placement constraints that the hold adds."""
         return [*self.constraints, *exclusions([self.node] if self.reviving else [])]
 
     def label(self, former: Json | None = None) -> str:
-        """Return the value of the label. `former` has the MaxReplicas and UpdateConfig that the hold replaces."""
+        """Return the value of the hold's label. `former` has the MaxReplicas and UpdateConfig that the hold replaces."""
         record = {"version": VERSION, **dataclasses.asdict(self), "former": former}
         return json.dumps({name: value for name, value in record.items() if value}, separators=(",", ":"))
 
 
 def _parse(value: str) -> tuple[Hold, dict[str, t.Any]]:
-    """Return the hold, and the settings that it has replaced."""
+    """Parse a hold label into the hold and the service settings that it has replaced."""
     record = json_record(value, Hold, VERSION)
     fields = {field.name: record[field.name] for field in dataclasses.fields(Hold) if field.name in record}
     for name in ("tasks", "slots", "constraints"):

@@ -35,7 +35,7 @@ class ParkedSlot:
     outdated: bool = False  #: whether an unfinished service update has yet to replace the task
 
     def gate(self, service: Json) -> str:
-        """Return the name of the gate label. Its value is the ID of the standby task."""
+        """Return the name of the node label (gate) that lets this slot start on a node. Its value is the ID of the standby task."""
         return f"{GATE}{service['Spec']['Name']}.{self.number}"
 
     def data(self, service: Json, policy: Policy) -> tuple[LocalData, ...]:
@@ -51,7 +51,7 @@ class ParkedSlot:
 
 @dataclasses.dataclass(frozen=True)
 class Parking:
-    """What was done to a service, and how to undo it."""
+    """The record of how a service was parked, and how to undo that."""
 
     slots: tuple[ParkedSlot, ...]
     blocked: bool  #: whether new tasks are kept from starting, because the service has local data
@@ -60,7 +60,7 @@ class Parking:
 
     @classmethod
     def of(cls, spec: Json) -> Parking | None:
-        """Return the parking that a run may release. None for an unreadable label."""
+        """Parse a service's parking label into the parking that a run may release. None for an unreadable label."""
         try:
             return _parse(labels_of(spec)[PARKED])
         except PARSE_ERRORS:

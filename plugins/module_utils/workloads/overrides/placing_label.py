@@ -62,7 +62,7 @@ def require_not_placing(spec: Json, attempted: str) -> None:
 
 
 def without_placing(spec: Json) -> dict[str, t.Any]:
-    """Undo the placing, with any hold or parking: those are part of the placement that is replaced."""
+    """Return a spec with its recorded placement and replicas back, and without any hold or parking, which the placing replaces."""
     record = placing_record(spec)
     if record is None:
         return dict(spec)

@@ -68,7 +68,7 @@ def unreadable_labels(spec: Json) -> list[str]:
 
 
 def without_readable(spec: Json, labels: t.Container[str] = tuple(OVERRIDES)) -> dict[str, t.Any]:
-    """Undo these temporary changes as far as their labels are readable.
+    """Return a spec with the temporary changes of these labels undone, as far as the labels are readable.
 
     This is for work on a whole swarm, which one damaged label must not stop.
     """

@@ -54,12 +54,12 @@ def being_restored(services: t.Iterable[Json]) -> list[str]:
 
 
 def with_restoring(spec: Json, point: str, nodes: t.Sequence[str] = (), notes: Json | None = None) -> dict[str, t.Any]:
-    """Add the label to a spec, with constraints that keep its tasks off these nodes."""
+    """Return a spec with the restoring label, and with constraints that keep its tasks off these nodes."""
     record = {"version": _VERSION, "point": point, "nodes": list(nodes), **(notes or {})}
     labelled = with_label(without_restoring(spec), RESTORING, json.dumps(record, separators=(",", ":")))
     return with_added_constraints(labelled, exclusions(nodes))
 
 
 def without_restoring(spec: Json) -> dict[str, t.Any]:
-    """Undo with_restoring(). Raises Refused for an unreadable label."""
+    """Return a spec without the label and the constraints of a restore. Raises Refused for an unreadable label."""
     return without_added_constraints(without_label(spec, RESTORING), exclusions(excluded_nodes(spec)))

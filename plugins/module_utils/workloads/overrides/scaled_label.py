@@ -24,14 +24,14 @@ def _parse(value: str) -> tuple[int, int]:
 
 
 def scaled_up(spec: Json, more: int) -> dict[str, t.Any]:
-    """Add replicas to the service's own number. Raises Refused."""
+    """Return a spec with `more` replicas than the service's own number, and a label with both counts. Raises Refused."""
     require_not_placing(spec, f"scale up service {spec['Name']}")
     before = replicas_of(scaled_back(spec))
     return with_replicas(with_label(spec, SCALED, f"{before}/{before + more}"), before + more)
 
 
 def scaled_back(spec: Json) -> dict[str, t.Any]:
-    """Undo scaled_up(). A replica count that somebody has set since stays. Raises Refused for an unreadable label."""
+    """Return a spec with its own replica count back. A count that somebody has set since stays. Raises Refused for an unreadable label."""
     counts = read_label(spec, SCALED, _parse)
     if counts is None:
         return dict(spec)

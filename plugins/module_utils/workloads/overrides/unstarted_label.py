@@ -35,7 +35,7 @@ def with_unstarted(spec: Json) -> dict[str, t.Any]:
 
 
 def without_unstarted(spec: Json) -> dict[str, t.Any]:
-    """Undo with_unstarted() where that is possible. Raises Refused for an unreadable label.
+    """Remove the label and constraint that keep a replayed service unstarted, where possible. Raises Refused for an unreadable label.
 
     Only the replayed archive has the replica count. So a service with 0 replicas keeps the label, by which replay finds it.
     """

@@ -122,7 +122,7 @@ class DataBackup:
         return self._result
 
     def _groups(self) -> list[_UploadGroup]:
-        """Find and measure the groups, and return them smallest first."""
+        """Find and measure the groups of data to back up, and return them smallest first."""
         groups = []
         for options in self._params["groups"]:
             with self._record_failure():
@@ -213,7 +213,7 @@ class DataBackup:
             self._store_together(groups[start : start + size])
 
     def _store_together(self, groups: t.Sequence[_UploadGroup]) -> None:
-        """Copy all groups before uploading any, so that no upload prolongs a pause."""
+        """Back up several small groups in parallel. All are copied before any is uploaded, so that no upload prolongs a pause."""
         copied = []
         others = []
         seen: set[Path] = set()
@@ -266,7 +266,7 @@ class DataBackup:
 
     @functools.cached_property
     def _hidden_writers(self) -> dict[Path, str]:
-        """By real path, a container that writes to a directory over which a disk was mounted later."""
+        """Map each directory that a later mount has hidden, by real path, to a container that still writes to it."""
         covered = covered_mounts(self._host.engine, self._host.engine.containers())
         return {real_path(mount["Source"]): name_of(container) for container, mount in covered if mount.get("RW")}
 
@@ -322,7 +322,7 @@ class DataBackup:
 
     @contextlib.contextmanager
     def _explain_errors(self, items: t.Sequence[Item]) -> t.Iterator[None]:
-        """Add the name of the data to errors, and the time limit if that has stopped restic."""
+        """Name the affected data in errors, and report the time limit instead if that has stopped restic."""
         try:
             with _name_data_in_errors(items):
                 yield

@@ -57,7 +57,7 @@ class ChangesCopy:
         return self._cost
 
     def prepare(self) -> None:
-        """Find the entries that the last live pass has stored correctly."""
+        """Record the entries that the last live pass has stored correctly, and estimate the cost of copying the others."""
         twins = self._read_stored()
         began = time.monotonic()
         stored = Cursor(self._stored)
@@ -131,7 +131,7 @@ class ChangesCopy:
             raise CopyFailed(attempted, say.quoted(error), trees.DISK_REMEDY) from error
 
     def _find_changes(self, require_time: t.Callable[[], object]) -> tuple[dict[bytes, bytes], int]:
-        """Find the changed entries.
+        """Find the entries that have changed since the live pass, and so must be copied.
 
         Returns the first path for each further hard link of a changed file, and the bytes to copy.
         """
@@ -178,7 +178,7 @@ class ChangesCopy:
         return stat.S_ISREG(status.st_mode) or stat.S_ISLNK(status.st_mode)
 
     def store(self) -> DataSnapshot:
-        """Return a snapshot of the tree as it was during the pause. Raises Unproven, SwarmError or OSError."""
+        """Store the tree as it was during the pause, and return the snapshot. Raises Unproven, SwarmError or OSError."""
         live = self._tree.snapshot
         if not self._tree.has_same_clock:
             raise self._unproven("the clock of this host was set")

@@ -159,7 +159,7 @@ class FileBackup:
         return upload
 
     def _pass_and_check_idle(self) -> bool:
-        """Back up the live trees, and check that none has changed meanwhile.
+        """Back up the trees while they are in use, and return whether none has changed meanwhile.
 
         All checks follow all passes, so there was one moment at which every tree equalled its snapshot.
         """
@@ -210,7 +210,7 @@ class FileBackup:
             return repository.keeping_reserve(copy.path.parent).store_tree(copy.path)
 
     def predict(self) -> None:
-        """Raise Refused if store_consistent() would probably refuse. Changes nothing."""
+        """Raise Refused if a consistent backup would probably lack the space or exceed the pause limit. Changes nothing."""
         try:
             self._predict(time.time() - _LATELY)
         except Refused:

@@ -41,7 +41,7 @@ def store_image(
 
 
 def _repeat_snapshot(repository: DataRepository, earlier: str) -> DataSnapshot | None:
-    """Make a new snapshot with the stream of an earlier one, because a snapshot is removed with its own point.
+    """Snapshot an image again without exporting it, from an earlier snapshot, which will be removed with its own recovery point.
 
     restic takes the content of a sparse stand-in from the parent if its index has every blob. Otherwise it reads the
     zeros, and the result is None.

@@ -86,7 +86,7 @@ class Cost:
         return max(self._largest)[1].decode(errors="replace") if self._largest else ""
 
     def seconds(self, *, is_clone: bool) -> float:
-        """Estimate the pause optimistically, in seconds. It reads a sample of the files."""
+        """Estimate optimistically how many seconds the copy would pause the containers. It reads a sample of the files."""
         content = 0 if is_clone or self.allocated <= _SAMPLE_BYTES else self.allocated / self._reading_speed()
         return self.search + self.entries * _PER_ENTRY + content
 
@@ -112,7 +112,7 @@ class LocalCopy(t.Protocol):
     path: Path
 
     def cost(self) -> Cost:
-        """Return what make() would have to copy."""
+        """Return the space and time that making this copy would take."""
 
     def make(self, *, attempted: str, timeout: float) -> None:
         """Create the copy. Raises CopyFailed, with `expired` in its details if the time is up.
@@ -162,7 +162,7 @@ class FullCopy:
         return None
 
     def _stamps(self) -> t.Iterator[Row]:
-        """Yield each entry with its stamp. A directory gets none, since it changes with its excluded entries, nor does a pipe."""
+        """Yield each entry with the stamp that reveals changes. Pipes get none, nor directories, which change with excluded entries."""
         for path, status in walk(self.location.path, self._excludes, is_live=True):
             yield path, stamp(status) if stat.S_ISREG(status.st_mode) or stat.S_ISLNK(status.st_mode) else None
 

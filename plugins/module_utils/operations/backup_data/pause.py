@@ -46,7 +46,7 @@ class _Disturbed(CopyFailed):
 
 
 class _NotPaused(_Disturbed):
-    """The disturbance came before anything was copied."""
+    """A container could not be paused or started meanwhile, before anything was copied."""
 
 
 class Pause:
@@ -65,7 +65,7 @@ class Pause:
         self.spans: list[PauseSpan] = []
 
     def copy(self, targets: t.Sequence[LocalCopy], *, timeout: float) -> list[bytes | None]:
-        """Copy each location to its path, all at one moment.
+        """Pause the containers that write to these locations, and copy each location to its path.
 
         Returns for each the path of an entry that has changed nevertheless, as a process of the host can cause, or None.
 

@@ -89,7 +89,7 @@ class Forecast:
             raise self._too_slow(f"at least {duration_text(seconds)}", limit)
 
     def rehearse(self, copies: t.Sequence[LocalCopy], limit: int) -> None:
-        """Time the copies that might exceed the pause limit, without pausing. Raises Refused if they exceed it."""
+        """Test without pausing whether slow copies fit into the pause limit. Raises Refused if they exceed it."""
         if self.copied < limit * _SLOW and self._seconds() * _OPTIMISM < limit:
             return
         deadline = time.monotonic() + limit
@@ -105,7 +105,7 @@ class Forecast:
                 trees.remove_tree(copy.path)
 
     def flush(self) -> None:
-        """Flush what will be cloned, because a clone would do that during the pause."""
+        """Write the data that will be cloned to disk now, because the clone would otherwise do so during the pause."""
         for need in self._needs:
             if need.is_clone:
                 trees.flush(need.location.path)

@@ -14,7 +14,7 @@ from ...workloads.overrides.record_label import labels_of
 
 
 def add_repository_labels(host: Host) -> RepositoryLabelsResult:
-    """Add the labels that the swarm lacks. If the swarm refuses, that is a warning: the backup itself is stored."""
+    """Record the repositories in the swarm's labels. Unless `required` is set, a failure only warns: the backup itself is stored."""
     attempted = "record the repositories in the labels of the swarm"
     wanted = dict.fromkeys(host.params["labels"], VERSION)
     if not all(label.startswith(PREFIX) for label in wanted):

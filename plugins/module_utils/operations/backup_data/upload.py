@@ -49,7 +49,7 @@ def names_of(items: t.Iterable[object]) -> str:
 
 
 class Uploads:
-    """The repository of a module's options, within its time limit."""
+    """Access to the repository for one run's uploads, within the run's time limit."""
 
     def __init__(self, params: t.Mapping[str, t.Any], data_root: Path) -> None:
         self._params = params
@@ -68,7 +68,7 @@ class Uploads:
             self._snapshots = self.repository("the data of this node").snapshot_ids()
 
     def has_snapshot(self, snapshot: str) -> bool:
-        """Whether the storage has listed this full or short ID. restic would also find a removed one in its cache."""
+        """Whether the storage lists a snapshot, given by its full or short ID. restic would also find a removed one in its cache."""
         return any(listed.startswith(snapshot) for listed in self._snapshots)
 
     def trim_cache(self) -> None:
@@ -96,7 +96,7 @@ class Uploads:
         return TimedOut(f"back up {what}", cause, say.text(remedy, say.option("time_limit")))
 
     def repository(self, what: object, size: int = 0, new_size: int = 0, seconds: float = 0) -> DataRepository:
-        """Return the repository for the next transfer, given the total and the new bytes."""
+        """Return the repository, set up for the next upload of `size` bytes, of which `new_size` are new."""
         repository = self._repository.for_transfer(what, size, seconds or self.seconds(what))
         of_point = [tag for tag in self._params["tags"] if tag.startswith(("swarm=", "point="))]
         if not of_point:  # no retention looks after such snapshots

@@ -226,7 +226,7 @@ class Backup:
     def _archive(
         self, copy: Path, facts: StateFacts | None, before: ObjectsByKind, *, marker: int, downtime: float
     ) -> verification.ArchiveFacts:
-        """Check the copy, and write the archive while the manager comes back: that takes a second or more after a start.
+        """Check the copied state, and write the archive while the manager comes back, which takes a second or more.
 
         The archive gets its name at the end of the block.
         """

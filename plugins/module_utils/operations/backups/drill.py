@@ -170,7 +170,7 @@ class Drill:
             )
 
     def _name_local_address(self) -> None:
-        """Write the engine's local address into docker-state.json.
+        """Write the engine's local address into the copy's docker-state.json.
 
         It would otherwise look up the route to the manager that it joined, which does not exist here.
 
@@ -183,7 +183,7 @@ class Drill:
             (self._copy / DOCKER_STATE).write_text(content, encoding="utf-8")
 
     def _verify_key(self) -> None:
-        """Kill and start the engine: it has to be locked, reject another key, and accept the archive's."""
+        """Prove the archive's unlock key: after a kill and a start, the engine must be locked, reject another key, and accept this one."""
         engine = self._private.engine
 
         def state() -> str:

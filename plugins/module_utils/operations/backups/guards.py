@@ -84,7 +84,7 @@ def require_quorum_without(nodes: t.Sequence[Node], node: Node, *, allow_control
 
 
 def require_own_state(directory: Path, cluster: Cluster, node: Node) -> None:
-    """Refuse a state directory that is not this manager's. This needs the library that will check its copy."""
+    """Refuse a state directory that is not this manager's. Reading it needs the library that will also check the copy."""
     attempted = f"back up {directory}"
     remedy = say.text("Set {} to this engine's state directory", say.option("state_directory"))
     try:

@@ -50,14 +50,14 @@ class OwnWorkloads:
         self._stopped_at = time.time()
 
     def resume_containers(self) -> None:
-        """Start only the standalone containers, on a node that is not ready. The holds stay, so no task leaves its data."""
+        """Start only the standalone containers, for a node that is not ready. The holds stay, so no task leaves its data."""
         try:
             start_containers(self._host)
         except SwarmError as error:
             self._host.warn(f"The standalone containers may still be stopped. {error}")
 
     def resume(self) -> None:
-        """Wait until all that ran before runs again, and release the holds. Raises SwarmError for what does not run."""
+        """Wait until the stopped tasks and containers run again, and release the holds. Raises SwarmError for any that do not."""
         engine = self._host.engine
         timeout = self._host.params["wait_timeout"]
         began = self._stopped_at

@@ -21,7 +21,7 @@ _KEY_ATTEMPTS = 3
 
 
 class BackupSource:
-    """The manager on this host."""
+    """The manager that is backed up: its node, its swarm and its unlock key."""
 
     def __init__(self, host: Host, node: Node, cluster: Cluster) -> None:
         self.host = host

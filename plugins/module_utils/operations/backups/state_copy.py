@@ -61,7 +61,7 @@ def copy_hot(host: Host, source: BackupSource, copy: Path, marker: int) -> State
 
 
 def copy_cold(host: Host, source: BackupSource, copy: Path, workloads: OwnWorkloads) -> float:
-    """Stop, copy, start, unlock. Returns the seconds of downtime.
+    """Stop the engine, copy its state directory, then start and unlock the engine. Returns the seconds of downtime.
 
     If the engine fails to start, the dead man's switch stays armed to try again. The space that the start needs is reserved
     until then, because a manager that starts on a full disk stays in state error even after space is freed.

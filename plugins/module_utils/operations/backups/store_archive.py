@@ -91,7 +91,7 @@ def _verify(place: Place, name: str, checksum: str) -> None:
 
 
 def _prune(host: Host, place: Place, name: str, rules: t.Mapping[str, int]) -> Pruning:
-    """Apply retention after a verified copy. Raises CopyFailed instead of removing anything by an incomplete listing."""
+    """Remove old archives by the retention rules. Raises CopyFailed instead of removing anything by an incomplete listing."""
     if not rules:
         return Pruning([], [], {})
     series, gap = place.series(cluster_of_name(name))

@@ -29,7 +29,7 @@ class BorrowedImages:
         self._list = self._workspace.path / "images"
 
     def provide(self, name: str) -> None:
-        """Load or pull an image if necessary. A saved image is named by its recorded ID, and gets no tag.
+        """Load or pull an image if this host lacks it. A saved image is named by its recorded ID, and gets no tag.
 
         Raises Refused if this host cannot get it, which says nothing about the data that the image would test.
         """

@@ -117,13 +117,13 @@ class Downloader:
         return max(data.allocated, data.size)
 
     def lacks(self, image: ImageStep) -> bool:
-        """Whether services would not find a saved image. A local image with the same tag is considered newer, and is kept."""
+        """Whether the engine lacks a saved image under the names that services use. A local image with its tag counts as newer."""
         if names := [*image.tags, *self._kept_digests(image)]:
             return not all(map(self.docker.image_id, names))
         return not self.present_id(image)
 
     def taken_tag(self, image: ImageStep) -> str:
-        """Return a tag of a saved image that names none of the saved images here; else an empty string."""
+        """Return a saved image's tag that belongs to an unrelated image on this host; empty if there is none."""
         for tag in image.tags:
             local_id = self.docker.image_id(tag)
             namesakes = (other for other in self.saved.values() if tag in other.tags)
@@ -196,7 +196,7 @@ class Downloader:
         return pull_problem(self._engine, name)
 
     def load(self, image: ImageStep) -> str:
-        """Load or pull an image, and give it those of its tags that no image has. Returns its ID here."""
+        """Load or pull a saved image, and give it each of its tags that is still free. Returns the image's ID on this host."""
         image_id = self.present_id(image) or self._fetch(image)
         for tag in [*image.tags, *([restored_tag(image.id)] if image_id != image.id else [])]:
             if not self.docker.image_id(tag):
@@ -238,7 +238,7 @@ class Downloader:
                     self.docker.pull(name)
 
     def load_untagged(self, image: ImageStep, on_id: t.Callable[[str], None] | None = None) -> str:
-        """Load an image, and return its ID here. `on_id` learns the likely IDs before the engine has the image."""
+        """Load a saved image without its tags, and return its ID here. `on_id` gets the likely IDs before the engine has the image."""
         variant = self._native_variant(image) or image
         repository = self.repository.for_transfer(f"image {image_name(image)}", variant.size)
         self._loaded[image.id] = self.docker.load(
@@ -274,7 +274,7 @@ class Downloader:
         return self.repository.for_transfer(data_names(snapshot), max(data.size for data in snapshot.data))
 
     def download(self, snapshot: SnapshotStep, workspaces: t.Sequence[Path], paths: t.Sequence[str] = ()) -> None:
-        """Create CONTENT in the workspace of each volume of a snapshot. `paths` limit the download, except for a dump.
+        """Download a snapshot into CONTENT in the workspace of each of its volumes. `paths` limit the download, except for a dump.
 
         A download of files resumes from what the workspace has in DOWNLOAD.
         """

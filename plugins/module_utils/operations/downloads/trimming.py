@@ -18,7 +18,7 @@ from ...parsing.excludes import Excludes
 
 
 def trim(tree: Path, repository: DataRepository, snapshot: str, *, kept: Excludes, has_holes: bool) -> None:
-    """Delete what the snapshot lacks, and what restic cannot repair. restic itself would delete only at its end.
+    """Delete the entries of a tree that the snapshot lacks, or that restic cannot repair. restic itself would delete only at its end.
 
     Args:
         kept: Paths that stay as they are.

@@ -108,14 +108,14 @@ def _open_files(host: Host, settings: Json) -> Limit | None:
 
 
 def engine_uses(engine: Engine) -> dict[str, EngineUse]:
-    """Return what each service takes from its engine, by name. The engine must be a manager."""
+    """Return the features of the engine that each service needs, by service name. The engine must be a manager."""
     nodes = [SchedulerNode.from_api(entry) for entry in engine.node_objects()]
     networks = {network["Id"]: network for network in engine.networks()}
     return {service["Spec"]["Name"]: engine_use(service["Spec"], nodes, networks) for service in engine.services()}
 
 
 def engine_use(spec: Json, nodes: t.Sequence[SchedulerNode], networks: t.Mapping[str, Json] | None = None) -> EngineUse:
-    """Describe the spec of a service, given the networks of the swarm by ID. Pure."""
+    """List the engine features that a service needs, such as drivers, labels and networks. `networks` is by ID. Pure."""
     template = spec["TaskTemplate"]
     container = template.get("ContainerSpec") or {}
     log_driver = (template.get("LogDriver") or {}).get("Name") or ""

@@ -73,7 +73,7 @@ T = t.TypeVar("T")
 
 
 def report(host: Host) -> SwarmInfo:
-    """Gather the requested facts. Raises SwarmError only for failures that say nothing about the swarm."""
+    """Gather the requested facts about this host and its swarm. Raises SwarmError only for failures that say nothing about the swarm."""
     started = time.time()
     engine = host.engine
     gather = set(host.params["gather"])
@@ -109,7 +109,7 @@ def report(host: Host) -> SwarmInfo:
 
 
 def read_subsets(host: Host, found: Survey, gather: t.Container[str], reading: SharedReading) -> SwarmInfo:
-    """Gather the subsets that wait for nothing."""
+    """Gather the requested subsets of swarm_info that can be read at once, without waiting for the swarm."""
     engine = host.engine
     is_manager = found.state == "manager"
     services = Services(engine, found.nodes)
@@ -400,7 +400,7 @@ def spec_facts(spec: Json) -> ClusterSpec:
 
 
 def _with_image_store(host: Host, usage: StateDirectoryInfo) -> StateDirectoryInfo:
-    """Add the file system of the images if it is another one. The containerd store ignores the engine's data root."""
+    """Add the image store's path and free space if it is on another file system. The containerd store ignores the engine's data root."""
     with contextlib.suppress(SwarmError, OSError):
         store = image_store(host.engine, host.state.path.parent)
         if store.stat().st_dev != host.state.path.stat().st_dev:

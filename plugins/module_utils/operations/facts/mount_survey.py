@@ -52,7 +52,7 @@ def anonymous_mounts(
 
 
 def read_only_paths(containers: t.Iterable[Json], root: Path) -> dict[str, str]:
-    """Say for each read-only bind mount of a task, and each bound file of a system directory, why it is backed up only by name."""
+    """Map each bind mount that is backed up only when named to the reason. These are read-only mounts and bound system files."""
     sources = set()
     for source, is_writable in _bound_by_tasks(containers, root):
         if not is_writable or may_be_own_file(source):
@@ -70,7 +70,7 @@ def routes_of_mounts(containers: t.Iterable[Json], volumes: t.Iterable[Json], ro
 
 
 def _bound_by_tasks(containers: t.Iterable[Json], root: Path) -> t.Iterator[tuple[str, bool]]:
-    """Yield each bound path that may be the user's, and whether the task can write to it."""
+    """Yield each path that a task bind-mounts and that may hold user data, and whether the task can write to it."""
     for container in filter(service_of, containers):
         for mount in container.get("Mounts") or ():
             if mount["Type"] != "bind":

@@ -32,7 +32,7 @@ _SESSION_SECONDS = 60
 
 
 def port_facts(host: Host, found: Survey) -> PortsInfo | None:
-    """Probe the other nodes, all at once. Returns None unless the engine takes part in a swarm, or tries to."""
+    """Probe the swarm's ports on other nodes, in parallel. Returns None unless the engine takes part in a swarm, or tries to."""
     local = found.local
     if local is None or found.state in ("inactive", "locked", "error"):
         return None
@@ -106,7 +106,7 @@ def _udp_failures(host: Host, peers: t.Mapping[str, str]) -> list[PortProbe]:
 
 
 def _overlay_probes(ingress: Json, local: LocalState) -> list[PortProbe]:
-    """Probe the data path. Empty without root, without an ingress network, or with a non-default exec-root."""
+    """Send test packets to other nodes through the ingress network. Empty without root or that network, or with a custom exec-root."""
     if len(ingress.get("Peers") or ()) < 2:
         return []
     try:

@@ -57,7 +57,7 @@ def service_problems(host: Host, services: t.Iterable[Json]) -> list[TaskProblem
 
 
 def with_allocation_error(problem: TaskProblem, tasks: t.Iterable[Task], errors: t.Sequence[str]) -> TaskProblem:
-    """Add the address allocator's error from the journal.
+    """Add the address allocator's error from the journal to the problem of a task that stays in state new.
 
     A task that gets no address stays in state new without an error. Only the leader logs why.
     """

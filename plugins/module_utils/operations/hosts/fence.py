@@ -73,7 +73,7 @@ def _handshake(plain: socket.socket) -> bytes:
 
 
 class SilenceMonitor:
-    """Keeps connecting to silent addresses in the background, so that a second probe need not wait for its timeout again.
+    """Keeps probing silent manager addresses in the background, so that a second probe need not wait for its timeout again.
 
     The attempts overlap, and each has the full timeout. So the monitor notices a slow host as a probe does, and a
     returning host sooner than TCP's retransmissions would.
@@ -120,7 +120,7 @@ def answers_of(peers: t.Iterable[Peer]) -> str:
 
 
 def probe_all(addresses: t.Iterable[str], *, cluster_id: str, monitor: SilenceMonitor | None = None) -> list[Peer]:
-    """Probe all addresses in parallel. A monitor takes over the silent ones, and answers for them in later calls."""
+    """Probe managers' raft addresses in parallel. A monitor takes over the silent ones, and answers for them in later calls."""
 
     def probe_one(address: str) -> Peer:
         if monitor and (known := monitor.still_silent(address)):

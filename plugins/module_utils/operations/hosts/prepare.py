@@ -42,7 +42,7 @@ def is_distribution_python() -> bool:
 
 
 class Preparation:
-    """One run of swarm_requirements. A failure also reports what was done."""
+    """Installs this host's missing libraries and programs for swarm_requirements. A failure also reports what was done."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -50,7 +50,7 @@ class Preparation:
         self._result = RequirementsResult()
 
     def run(self) -> RequirementsResult:
-        """Install all that can be installed. Raises MissingLibrary, naming everything that is left."""
+        """Install the missing libraries and programs, as far as possible. Raises MissingLibrary, naming everything that is left."""
         has_environment = private_environment.is_installed()
         uses_environment = has_environment and self._method != "packages"
         python = private_environment.python() if uses_environment else sys.executable

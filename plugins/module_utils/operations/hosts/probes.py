@@ -24,7 +24,7 @@ _ENDPOINTS = 4
 
 
 def sample(addresses: t.Iterable[str], own: str, most: int = SAMPLE) -> list[str]:
-    """Choose addresses at even distances on a ring, so that every node is chosen by the same number of others."""
+    """Choose up to `most` addresses to probe. They are evenly spaced on a ring, so that all nodes are probed equally often."""
     ring = sorted({*addresses, own})
     start = ring.index(own)
     others = ring[start + 1 :] + ring[:start]
@@ -70,7 +70,7 @@ def probe_paths(network: Json, own: str, *, most: int, with_tcp: bool = False) -
 
 
 def obstacle(error: OSError) -> str:
-    """Say why a probe was impossible."""
+    """Turn the error of a probe that could not run into a short reason, such as "it needs root"."""
     if isinstance(error, PermissionError):
         return "it needs root"
     if isinstance(error, FileNotFoundError):

@@ -79,7 +79,7 @@ def remember_containers(host: Host) -> list[Container]:
 
 
 def stopped_containers(host: Host) -> list[Container]:
-    """Return the recorded containers that exist and have not run since they were stopped."""
+    """Return the recorded standalone containers that an engine stop has ended, and that have not run since."""
     return [
         container
         for container in _interrupted(host)
@@ -140,7 +140,7 @@ def start_containers(host: Host, *, drained: bool = False) -> ContainerStarts:
 
 
 def recorded_containers(host: Host) -> list[Container]:
-    """Return the content of the record. Raises Refused if it is damaged or of a newer format."""
+    """Read the standalone containers that were recorded before an engine stop. Raises Refused if it is damaged or of a newer format."""
     path = _path(host)
     try:
         record = read_json(path, {"version": int})

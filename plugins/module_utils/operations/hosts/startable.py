@@ -60,7 +60,7 @@ def start_problems(
 
 
 def require_startable(host: Host, *, kinds: t.Collection[str] = KINDS, attempted: str = "stop the engine") -> None:
-    """Raise Refused if start_problems() finds any. They are in its details as `start_problems`."""
+    """Refuse to stop an engine that would not start again. The error has the reasons in its details as `start_problems`."""
     problems = start_problems(host, kinds=kinds)
     if problems:
         raise Refused(
@@ -187,7 +187,7 @@ def _has_state(host: Host) -> bool:
 
 
 def _lasting_damage(read: t.Callable[[], StateFacts]) -> list[SwarmError]:
-    """Return the problems that every read finds in the same place. A write in progress moves on, but damage stays."""
+    """Read the state repeatedly, and return the damage that stays in the same place. A write in progress moves on, but damage stays."""
 
     def place(error: SwarmError) -> tuple[t.Any, t.Any]:
         return error.details.get("path"), error.details.get("offset")

@@ -73,7 +73,7 @@ def data_mount_points(engine: Engine) -> list[str]:
 
 
 def remember_mount_points(host: Host, *, drained: bool) -> list[str]:
-    """Record and return data_mount_points(). A drained node has no tasks to show them, so its earlier record counts."""
+    """Record and return the mount points to which containers write. A drained node has no tasks, so its earlier record counts."""
     file = host.state.path.with_name(_RECORD)
     recorded: list[str] = []
     with contextlib.suppress(FileNotFoundError, BadJson):

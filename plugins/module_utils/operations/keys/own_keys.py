@@ -13,7 +13,7 @@ from ...state.suspension import current_state
 
 
 def with_recovered_key(host: Host, keys: t.Collection[bytes]) -> list[bytes]:
-    """Return these keys and, if none of them opens the key file, the key of an interrupted rotation.
+    """Return the given unlock keys and, if none opens this manager's key file, the key of an interrupted rotation.
 
     A recovered key goes to the action plugin for the escrow, even if the module fails later. Otherwise it is a warning.
     """
@@ -29,5 +29,5 @@ def with_recovered_key(host: Host, keys: t.Collection[bytes]) -> list[bytes]:
 
 
 def goes_to_escrow(host: Host, key: bytes) -> bool:
-    """Whether this run has recovered a key, and returns it for the escrow."""
+    """Whether this run has recovered the given unlock key, and passes it to the escrow in its result."""
     return host.known.get(kept_key.RESULT_FIELD) == node_keys.unlock_key_text(key)

@@ -34,14 +34,14 @@ def usual_autolock(cluster: Cluster) -> bool:
 
 
 def require_usual_autolock(cluster: Cluster, attempted: str) -> None:
-    """Raise Refused while autolock is switched. A copy of the state would need no key, or one that nobody has."""
+    """Refuse while a raft key replacement has switched autolock: a copy of the state would need no key, or one that nobody has."""
     if cluster.usual_autolock is not None:
         cause = f"a running or interrupted replacement of the raft keys has switched autolock {'on' if cluster.autolock else 'off'}"
         raise Refused(attempted, cause, RENEW_AGAIN)
 
 
 def replace_raft_keys(engine: Engine) -> None:
-    """Switch autolock from off to on, and leave it at its usual setting, also if this process fails or is killed."""
+    """Make all managers replace their raft key by switching autolock from off to on. Its usual setting returns even after a kill."""
     cluster = engine.cluster()
     usual = usual_autolock(cluster)
 

@@ -47,7 +47,7 @@ def rotation_policy(rotate: object) -> str:
 
 
 def is_due(policy: str, *, older_than: float | None, created: str | None) -> bool:
-    """Whether a policy asks for a new key now. A key of unknown age counts as old. Raises Refused."""
+    """Whether the rotation policy asks for a new unlock key now. A key of unknown age counts as old. Raises Refused."""
     if policy != "older_than":
         return policy == "always"
     if older_than is None:
@@ -57,7 +57,7 @@ def is_due(policy: str, *, older_than: float | None, created: str | None) -> boo
 
 
 def decide(*, autolock: bool, wanted: bool | None, rotate: bool) -> str:
-    """Return the required change: `none`, `enable`, `disable` or `rotate`.
+    """Choose the change to autolock or the unlock key: `none`, `enable`, `disable` or `rotate`.
 
     Autolock that is switched on comes with a new key, so there is nothing to rotate then.
     """
@@ -160,7 +160,7 @@ def _change_and_verify(host: Host, steps: Steps, facts: UnlockKeyFacts) -> tuple
 
 
 def _inspect_swarm(host: Host, facts: UnlockKeyFacts) -> str:
-    """Fill in the facts, and return the current key; empty if autolock is off."""
+    """Record the swarm's autolock state and unreachable managers in `facts`, and return the unlock key; empty without autolock."""
     found = survey(host.engine, timeout=host.params["settle_timeout"])
     found.require_manager()
     cluster = host.engine.cluster()
@@ -175,7 +175,7 @@ def _inspect_swarm(host: Host, facts: UnlockKeyFacts) -> str:
 
 
 def _checked_change(host: Host, facts: UnlockKeyFacts, *, policy: str, due: bool) -> str:
-    """Return the change to make. Raises Refused if it is impossible or could lose a key."""
+    """Choose the change to autolock or the keys that the options ask for. Raises Refused if it is impossible or could lose a key."""
     wanted = host.params["autolock"]
     if policy != "never" and not (facts.autolock if wanted is None else wanted):
         raise Refused(
@@ -208,7 +208,7 @@ def _discard_key_file_copy(host: Host, current: str, known_keys: t.Sequence[byte
 
 
 def _change(host: Host, change: str, key: str) -> str:
-    """Make a change, and return the key that is current afterwards; empty when autolock is off."""
+    """Switch autolock or replace a key, and return the unlock key that is current afterwards; empty when autolock is off."""
     if change == "disable":
         host.engine.set_autolock(False)
         return ""

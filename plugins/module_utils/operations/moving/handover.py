@@ -214,7 +214,7 @@ class _DataHandover:
         return [service for service in self._move.services if service.id in self._specs and service.is_restarted]
 
     def _with_present_activity(self, service: MovedService, tasks: t.Sequence[Task]) -> MovedService:
-        """Refresh the recorded activity of a service.
+        """Return a moved service with its activity brought up to date.
 
         During the copy, a job may have finished, and a service may have started for the first time.
         """
@@ -235,7 +235,7 @@ class _DataHandover:
         raise Unsettled(f"start {self._move.names}", cause, "Suspend them, or change the stack file")
 
     def _observe(self, tasks: t.Sequence[Task]) -> None:
-        """Record as soon as a task has passed its probation on the target. Raises _Deployed if the constraints were undone."""
+        """Record in the move when a task passes its probation on the target. Raises _Deployed if the constraints were undone."""
         now = time.monotonic()
         for task in self._writers_on_target(tasks):
             if task.state == "running" and now - self._running_since.setdefault(task.id, now) >= PROBATION:
@@ -339,7 +339,7 @@ class _DataHandover:
         return ""
 
     def _active_nodes(self, service: MovedService) -> list[str]:
-        """Return the node of each slot, in their order; empty for one whose task is not assigned or has ended."""
+        """Return the node ID of each slot of a service, in slot order; empty for a slot whose task is not assigned or has ended."""
         tasks = [task for task in self._engine.tasks(service_id=service.id) if task.desired != "remove"]
         nodes = {task.slot: task.node_id for task in tasks if is_active(task)}
         slots = nodes if len(nodes) == len(service.nodes) else {task.slot for task in tasks}

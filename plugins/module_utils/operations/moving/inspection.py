@@ -77,7 +77,7 @@ def _inspected(volumes: Volumes, private: PrivatePlaces, given: Json, *, is_sour
 
 
 def require_plain(staging: MoveStaging) -> None:
-    """Refuse anything but a file or a directory on one local file system."""
+    """Refuse to move data that is not a file or a directory on one local file system."""
     attempted = f"move {staging.location}"
     path = staging.location.path
     if network.is_on_network(path):

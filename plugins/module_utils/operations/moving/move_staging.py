@@ -70,7 +70,7 @@ class MoveStaging(Leftover):
             replace_file(self.workspace.path / _KEPT, os.fsencode(self._aside_name("failed-move")))
 
     def _keep_content(self) -> str:
-        """Set aside what revert() has taken out of the location. Returns its volume or path."""
+        """Set aside the content that revert() has taken out of the location. Returns its volume or path."""
         self._decide_to_keep()
         if os.path.lexists(self.content):
             self._rename_aside(self.content, self._read(_KEPT))
@@ -107,7 +107,7 @@ class SourceStaging(MoveStaging):
 
     @property
     def _mark(self) -> Path:
-        """Like _RENAMED, but outside the volumes. After a prune, a deployment can create a new volume of the same name."""
+        """The marker of vacated data, like _RENAMED but outside the volumes: a pruned volume may be created again under its name."""
         return self._volumes.root / f"{self.workspace.volume or self.workspace.path.name}.mark"
 
     def discard(self) -> None:
@@ -120,7 +120,7 @@ class SourceStaging(MoveStaging):
             raise Refused(f"move {self.location}", cause, "Put it there. If it is lost, cancel the move")
 
     def vacate(self) -> None:
-        """Set the data aside. No container may use the location. Idempotent."""
+        """Set the data aside, so that no container can start on it on the source. No container may use the location. Idempotent."""
         if self.is_vacated:
             return
         path = self.location.path
@@ -142,7 +142,7 @@ class SourceStaging(MoveStaging):
             replace_file(self._mark, self._snapshot.encode())
 
     def reinstate(self) -> str:
-        """Undo vacate(). Returns where the files are that were written to the emptied location, if there are any."""
+        """Put the data back in place on the source. Returns where any files are kept that were written to the emptied location."""
         self.require_data()
         if self.location.data.kind == "volume":  # docker volume prune removes it while no container exists
             self._volumes.create(self.location.data.source, labels=self.location.labels, options=self.location.options)
@@ -186,7 +186,7 @@ class TargetStaging(MoveStaging):
         return self._keep_content() if trees.has_content(self.content) else ""
 
     def withdraw(self) -> str:
-        """Undo put_in_place(). A copy that was in place is kept, and its volume or path is returned."""
+        """Take the copy out of its place on the target. A copy that was in place is kept, and its volume or path is returned."""
         if not self.is_ready and self.has_content:
             cause = f"its records are missing in {self.workspace.path}, and it may have the newest data"
             raise Refused(f"take {self.location} back", cause, "Move its content elsewhere, and run again")

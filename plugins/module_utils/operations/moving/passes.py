@@ -38,7 +38,7 @@ class Passes:
         self._reported = -math.inf
 
     def copy_live(self) -> None:
-        """Copy while the services run, for as long as each pass halves the time."""
+        """Copy the data while the services run, and repeat for as long as each pass halves the time."""
         number = 1
         previous = math.inf
         while True:

@@ -27,7 +27,7 @@ _IDLE_TIMEOUT = 180
 
 
 def offer_name(number: int, *, is_final: bool) -> str:
-    """Return the name under which the target asks for the data at this position of the move."""
+    """Return the name, such as `live0` or `final0`, under which the source offers one volume or bind mount to the target."""
     return f"{'final' if is_final else 'live'}{number}"
 
 
@@ -46,7 +46,7 @@ class MoveSource:
         }
 
     def lost(self) -> list[str]:
-        """Return the data that is gone. Raises Refused if a disk is not mounted, because that proves nothing."""
+        """List the data of the move that is gone from the source. Raises Refused if a disk is not mounted, which proves nothing."""
         self._require_same_disks()
         return [str(departure.location.data) for departure in self._outer.values() if departure.is_lost]
 

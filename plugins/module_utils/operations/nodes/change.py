@@ -67,7 +67,7 @@ class NodeChange:
         self.this_node_id = found.local.node_id if found.local else ""
 
     def run(self) -> NodeResult:
-        """Make the change, and return the result of swarm_node."""
+        """Apply the requested change to the node, and return the result of swarm_node."""
         self._record(NodeProgress())
         return self._change(node_rules.find_node(self.nodes, self.params["node"]))
 
@@ -177,7 +177,7 @@ class NodeChange:
             drain.require_room(load)
 
     def _plan_after_jobs(self, load: drain.DrainPlan) -> drain.DrainPlan:
-        """Wait for the jobs on the node, and check it again: it may have received new tasks meanwhile."""
+        """Wait for the jobs on the node, and plan the drain again: the node may have received new tasks meanwhile."""
         if not any(effect.is_job for effect in load.impact.effects):
             return load
         wait_for_jobs(self.engine, load, timeout=self.timeout, go_on=self.params["allow_stranded"])
@@ -265,7 +265,7 @@ class NodeChange:
                 release(self.engine, node.id, timeout=self.timeout, grace=0)
 
     def _load(self, node: Node) -> drain.DrainPlan:
-        """Determine what a drain affects, and record it for the result."""
+        """Plan the drain of a node, and record the affected services for the result."""
         load = drain.plan_drain(node, self._workloads, Event.DRAIN, avoid=self.params["avoid"])
         self._record_drain(load)
         return load
@@ -303,7 +303,7 @@ def _require_joinable(engine: Engine, nodes: t.Iterable[Node], node: Node, *, at
 
 
 def change_node(engine: Engine, node: Node, *, timeout: float, **change: t.Any) -> None:
-    """Change a node's spec in one write, as node_rules.changed_spec() does, and wait until a change of role takes effect.
+    """Change a node's role, availability or labels in one write, and wait until a change of role takes effect.
 
     Raises:
         TimedOut: The spec is changed, but the node did not follow in time.
@@ -337,7 +337,7 @@ def wait_for_jobs(
 
 
 def wait_until_drained(engine: Engine, load: drain.DrainPlan, *, undo_to: str | None, timeout: float) -> None:
-    """Wait until the tasks of a node that is drained have stopped, and run elsewhere if they can.
+    """Wait until the tasks of a drained node have stopped, and run elsewhere if they can.
 
     When that does not happen, the node gets the availability `undo_to` back, if there is one. Tasks that have moved stay
     where they are.

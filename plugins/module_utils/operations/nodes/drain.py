@@ -85,7 +85,7 @@ class DrainPlan:
 
 
 def plan_drain(node: Node, workloads: Workloads, event: Event, *, avoid: t.Iterable[str]) -> DrainPlan:
-    """Find the tasks on a node, and those that no other node can run.
+    """Plan a drain: find the tasks on a node, and those that no other node can run.
 
     Nodes whose ID or host name is to be avoided should not take anything.
     """

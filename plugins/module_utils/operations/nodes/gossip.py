@@ -39,7 +39,7 @@ _REJOIN_SECONDS = 75
 
 
 def gather_peers(host: Host) -> GossipResult:
-    """Apply the options of swarm_gossip, and return its result."""
+    """Introduce the ready nodes that are missing from this manager's gossip, and return the result of swarm_gossip."""
     host.engine.nodes()  # raises on any host but a manager with a leader
     introductions = _Introductions(host)
     absent = introductions.absent()
@@ -99,7 +99,7 @@ class _Introductions:
         ]
 
     def make(self) -> list[AbsentPeer]:
-        """Introduce the absent nodes, and return those that are still absent."""
+        """Introduce the absent nodes to this engine's gossip, and return those that are still absent."""
         absent = self.absent()
         new = [peer for peer in absent if peer.may_join and peer.node_id not in self._tried]
         if not new or self._keyring is None:
@@ -165,7 +165,7 @@ def _has_peer(network: t.Mapping[str, t.Any], address: str) -> bool:
 
 
 def _gossip_keys(host: Host) -> list[bytes]:
-    """Read the keys from the raft store, because the Engine API has none. Of the three, the second oldest is primary."""
+    """Read the gossip encryption keys from the raft store, because the Engine API has none. Of the three, the second oldest is primary."""
     unlock_key = host.engine.unlock_key()
     if unlock_key:
         host.hide(unlock_key)

@@ -54,7 +54,7 @@ _PORTS_ARE_OPEN = (
 
 
 def ensure_membership(host: Host) -> MemberResult:
-    """Apply the options of swarm_member, and return its result."""
+    """Create, join, rejoin or leave a swarm as the options of swarm_member ask, and return its result."""
     params = host.params
     directory = host.state.path
     wanted = params["state"]
@@ -152,7 +152,7 @@ def _read_membership(found: Survey, directory: Path) -> Membership:
 
 
 def _warn_of_unknown_swarm(host: Host, found: Survey) -> None:
-    """Say why the node certificate does not identify the swarm. A stopped engine without one is in no swarm."""
+    """Warn that this host's swarm cannot be verified, and why. A stopped engine without one is in no swarm."""
     path = host.state.path / NODE_CERTIFICATE
     unverified = f"Cannot verify that this host is in swarm {host.params['cluster_id']}"
     try:
@@ -319,7 +319,7 @@ def _leave_step(attempted: str, found: Survey, *, has_state: bool, force: bool) 
 
 
 def enter(host: Host, network: NetworkSettings, *, creates: bool) -> Survey:
-    """Create a swarm, or join one, and wait until this side is ready.
+    """Create a swarm, or join one, and wait until this host has its role.
 
     An engine that joins answers after 20 s at the latest and may go on in the background, so its state counts, not its
     answer (docs/development/swarm_behaviour.md, Time limits). A join that ends in an error is undone, because the engine refuses to

@@ -243,7 +243,7 @@ class Maintenance:
         wal.wait_for_entry(self.host.state.path, newest, attempted=attempted, timeout=self.timeout)
 
     def _undo_after(self, error: SwarmError, absence: MaintenanceRecord) -> SwarmError:
-        """Put the node back into service, and add to the error whether that succeeded."""
+        """Put the node back into service after a failure, and return the error with the outcome of that added."""
 
         def change(spec: dict[str, t.Any]) -> dict[str, t.Any]:
             if spec["Labels"].get(IN_MAINTENANCE) != str(absence):  # another run has taken over

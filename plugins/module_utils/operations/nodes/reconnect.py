@@ -30,7 +30,7 @@ _ATTEMPTED = "point this worker at its managers"
 
 
 def reconnect(host: Host) -> ReconnectResult:
-    """Apply the options of swarm_reconnect, and return its result."""
+    """Restart this worker with the current addresses of its managers if needed, and return the result of swarm_reconnect."""
     cluster_id = host.params["cluster_id"]
     directory = host.state.path
     host.daemon.claim()

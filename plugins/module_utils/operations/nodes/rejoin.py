@@ -26,7 +26,7 @@ def unfinished(host: Host) -> RejoinRecord | None:
 
 
 def record_of_node(host: Host, node_id: str, earlier: RejoinRecord | None) -> RejoinRecord:
-    """Return the record of the node that is about to leave. Its own settings are newer than those of an unfinished rejoin."""
+    """Build the rejoin record of a node that is about to leave. Its own network settings override those of an unfinished rejoin."""
     network = read_network_settings(host.state.path)
     if earlier:
         return dataclasses.replace(earlier, network=network) if network and node_id else earlier
@@ -36,7 +36,7 @@ def record_of_node(host: Host, node_id: str, earlier: RejoinRecord | None) -> Re
 
 
 def save(host: Host, record: RejoinRecord, *, with_containers: bool) -> RejoinRecord:
-    """Store the record, with the containers added that a running engine has on the swarm's networks."""
+    """Write the rejoin record. With `with_containers`, first add the standalone containers on the swarm's networks."""
     if with_containers:
         known = {container.id for container in record.containers}
         added = [container for container in attachments.attached_containers(host.engine) if container.id not in known]
@@ -63,7 +63,7 @@ def network_settings(host: Host, record: RejoinRecord | None) -> NetworkSettings
 
 
 def finish(host: Host, record: RejoinRecord) -> None:
-    """Reconnect the containers and remove the record. If one fails, the record stays for the next run."""
+    """Reconnect the standalone containers after a rejoin, and remove its record. If one fails, the record stays for the next run."""
     problems = []
     for container in record.containers:
         try:

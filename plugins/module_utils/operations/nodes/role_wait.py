@@ -33,7 +33,7 @@ def wait_for_role(engine: Engine, node: Node, role: str, *, timeout: float) -> N
 
 
 def wait_for_membership(engine: Engine, node: Node, wanted: t.Container[str], *, timeout: float) -> None:
-    """Wait for one of these results of node_rules.membership(). Raises TimedOut."""
+    """Wait until the node list shows a node with one of the `wanted` memberships, such as `worker` or `absent`. Raises TimedOut."""
     name = say.node(node.hostname) or "that node"
     wait_for(
         lambda: node_rules.membership(engine.nodes(), node.id),

@@ -157,7 +157,7 @@ class TemporaryAddress:
         self.place: HostAddress | None = None
 
     def prepare(self, address: str) -> None:
-        """Check that the address can be added.
+        """Check that the address can be added to this host, and choose its interface and prefix.
 
         Raises:
             Refused: Another host has it, or no interface of this host fits it.

@@ -66,7 +66,7 @@ def wants_tasks(spec: Json) -> bool:
 
 
 class BringBack:
-    """Brings back what the option `objects` names, on a manager with a quorum."""
+    """Recreates or reverts the swarm objects that the option `objects` names, on a manager with a quorum."""
 
     def __init__(self, host: Host) -> None:
         self.host = host
@@ -190,11 +190,11 @@ class BringBack:
 
     @functools.cached_property
     def answers(self) -> dict[str, Json]:
-        """What the private engine has returned for each object, by its former ID."""
+        """The former objects in the form of the Engine API, as the private engine returned them, by former ID."""
         return {id_of(found): found for kind in KINDS for found in self.then.get(kind, ())}
 
     def _former_body(self, past: PastObject) -> tuple[Json, list[str]]:
-        """Return the body that recreates an object, and what is substituted in it."""
+        """Return the API request body that recreates an object, and a description of each substitution in it."""
         answer = self.answers[past.id]
         if past.kind == "services":
             return self._former_service(answer["Spec"])
@@ -227,7 +227,7 @@ class BringBack:
     # -- the plan --------------------------------------------------------------------------------------------------
 
     def _changes(self) -> list[ObjectChange]:
-        """Return what is created or updated, in the order in which it is done."""
+        """Plan the objects to create and the services to update, in the order of execution."""
         asked_for = {found.id for found in [*self.selection.missing, *self.selection.present]}
         changes = []
         for past in self.wanted.values():
@@ -300,7 +300,7 @@ class BringBack:
         return changes
 
     def _nodes(self) -> list[Json]:
-        """Return the nodes as they will be when the tasks start."""
+        """Return the swarm's nodes as they will be when the tasks start: without our temporary pause."""
         return [{**node, "Spec": resumed(node["Spec"])} for node in self.live["nodes"]]
 
     @functools.cached_property
@@ -434,7 +434,7 @@ class BringBack:
             raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY)
 
     def _leave_out_restoring(self) -> None:
-        """Mark the requested services as left out that stay stopped until restore_data has finished."""
+        """Mark as left out each requested service that stays stopped until restore_data has finished."""
         for key in map(key_of, self.selection.present):
             if key[0] == "services" and restored_point(self.by_name[key]["Spec"]):
                 self.selection.left_out[key] = "restoring"
@@ -448,7 +448,7 @@ class BringBack:
         }
 
     def _lacking_tasks(self) -> list[str]:
-        """Return the services that are back but do not run, as after a run that could not start them."""
+        """Name the requested services that exist again but lack running tasks, as after a run that could not start them."""
         names = []
         for key, former in sorted(self._predecessors("services").items()):
             status = self.by_name[key]["ServiceStatus"]

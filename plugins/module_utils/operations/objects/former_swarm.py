@@ -62,7 +62,7 @@ class FormerSwarm:
         self.objects = past_objects(copy, self._keys, lambda kind, dummy: kind in ("services", "networks"))
 
     def look_up(self, service_names: t.Container[str]) -> Lookup:
-        """Read tasks, host names and digests from the copy; see raft.lookup.look_up()."""
+        """Read the tasks of these services, host names and digests from the copied raft store."""
         return look_up(self._copy, self._keys, service_names)
 
     def activities(self) -> dict[str, Activity]:
@@ -79,7 +79,7 @@ class FormerSwarm:
         return {object_id: found[object_id] for object_id in ids}
 
     def read(self, wanted: t.Iterable[PastObject], *, timeout: int) -> Objects:
-        """Return read_objects() of the copy, and `cluster_volumes`.
+        """Start a private engine on the copy, and return the swarm's objects and cluster volumes by kind.
 
         The wanted objects are included even if they were removed.
 
@@ -124,7 +124,7 @@ def open_former_swarm(host: Host) -> t.Iterator[FormerSwarm]:
 
 
 def look_up_here(host: Host, service_names: t.Container[str]) -> Lookup:
-    """Run raft.lookup.look_up() on the store of this running manager."""
+    """Read the tasks of these services, host names and digests from the raft store of this running manager."""
     path = host.state.path
 
     def read() -> Lookup:

@@ -85,7 +85,7 @@ class Recreation:
         self._failures: list[SwarmError] = []
 
     def apply(self, changes: t.Sequence[ObjectChange]) -> None:
-        """Create and update the objects, and verify them. Raises SwarmError when an object could not be created, or a service that should run does not."""
+        """Create, update and verify the objects. Raises SwarmError if one cannot be created, or a service that should run does not."""
         for change in changes:
             if change.now:
                 self._update(change)
@@ -124,7 +124,7 @@ class Recreation:
         return True
 
     def _first_body(self, change: ObjectChange) -> Json:
-        """Return the body of the first request. A service whose tasks will be placed gets no new task yet."""
+        """Return the body that first creates or updates an object. A service whose tasks will be placed gets no new task yet."""
         body = with_ids(change.body, self._ids)
         placement = change.placement
         if not placement.slots:

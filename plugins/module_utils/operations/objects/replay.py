@@ -52,7 +52,7 @@ def node_settings(then: Json, now: Json) -> Json:
 
 
 def former_specs(former: t.Iterable[Json], successors: NodeMap) -> dict[str, Json]:
-    """Return the merged specs of its predecessors for each node that has any, by ID. Raises Refused if their labels conflict.
+    """Merge the labels and availability that each node inherits from former nodes, by node ID. Raises Refused if their labels conflict.
 
     Of several with one host name, the newest that was not down counts.
     """
@@ -185,7 +185,7 @@ class Replay(BringBack):
         change.is_stuck = change.is_stuck and self.params["start"]
 
     def _unchanged(self, changes: t.Sequence[ObjectChange]) -> list[ObjectOutcome]:
-        """Compare what exists already with the archive."""
+        """Compare the objects that exist already with the archive, and return an entry with the differences of each."""
         changed = {(change.entry.kind, change.entry.name) for change in changes}
         entries = []
         for past in sorted(self.selection.present, key=key_of):

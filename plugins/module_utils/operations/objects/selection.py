@@ -57,7 +57,7 @@ def is_selected(words: t.Iterable[str], found: PastObject) -> bool:
 
 
 def choose(words: t.Collection[str], past: t.Iterable[PastObject], live: t.Collection[Key]) -> ObjectSelection:
-    """Select the objects for bring_back, each in its latest version.
+    """Select the objects to bring back, each in its latest version.
 
     Raises:
         Refused: A selector matches no present or former object.

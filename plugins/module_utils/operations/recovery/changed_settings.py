@@ -21,7 +21,7 @@ from ...parsing.json_documents import BadJson, parse_json
 
 @contextlib.contextmanager
 def change_settings_temporarily(engine: Engine, section: str, change: t.Mapping[str, t.Any]) -> t.Iterator[int]:
-    """Change a section of the swarm's spec, such as `Raft`, for as long as the block takes.
+    """Change a section of the swarm's spec, such as `Raft`, for the duration of the block.
 
     If the block fails, the settings stay changed until put_back() is called.
 
@@ -52,7 +52,7 @@ def are_changed(engine: Engine) -> bool:
 
 
 def put_back(engine: Engine) -> bool:
-    """Restore the original settings. Returns whether any had been changed."""
+    """Restore the swarm settings that were changed temporarily. Returns whether there were any."""
     labels = dict(engine.swarm()["Spec"].get("Labels") or {})
     if SETTINGS_NOTE not in labels:
         return False

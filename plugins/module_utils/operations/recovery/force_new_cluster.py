@@ -185,7 +185,7 @@ class ForceNewCluster:
         self.lone = LoneManager(host.engine, host.state.path, addresses, self.wait_timeout, host.steps)
 
     def complete(self) -> StateFacts:
-        """Finish the copy while the engine is stopped, and return its facts."""
+        """Finish the copy of the state directory while the engine is stopped, and return its facts."""
         raise NotImplementedError
 
     def record_success(self) -> None:
@@ -193,7 +193,7 @@ class ForceNewCluster:
 
     @functools.cached_property
     def copy(self) -> Path:
-        """Where the copy belongs, on the file system of the state directory."""
+        """The path for the copy of the state directory, on the same file system as the original."""
         return self.state.create_work_folder(self.what) / "swarm"
 
     def cleanup(self) -> None:
@@ -214,7 +214,7 @@ class ForceNewCluster:
             check()
 
     def replacement_checks(self) -> list[t.Callable[[], None]]:
-        """Return the checks of require_replaceable(), for a caller that lists all obstacles."""
+        """Return the checks that the state directory can be replaced, as functions, for a caller that lists all obstacles."""
         return [
             lambda: require_of_engine(self.state.path, self.engine.root_dir()),
             self.state.require_renamable,
@@ -364,7 +364,7 @@ class ForceNewCluster:
         return result, replaced
 
     def _finish_settings_file(self) -> None:
-        """Undo a change that release 0.1.0 noted in a file, once no rollback can need the note. An archive has its own settings."""
+        """Undo the settings change that release 0.1.0 noted in a file, once no rollback needs the note. An archive has its own."""
         try:
             if self.copies_own_state:
                 settings_file.put_back(self.engine, self.state.path)
@@ -485,7 +485,7 @@ class ForceNewCluster:
         return is_outside
 
     def _start_inside(self) -> None:
-        """Start the engine, if it does not run, and wait until it has loaded the state."""
+        """Start the engine with its state directory visible, if it does not run, and wait until it has loaded the state."""
         with self.steps.step("start"):
             self.engine.close()
             self.daemon.start()

@@ -23,7 +23,7 @@ _SLOW_SECONDS = 30
 
 
 def is_needed(stored: StoredWorkloads, lost_nodes: t.Container[str]) -> bool:
-    """Whether a worker may still run its tasks, and would get too little time. Those of a down worker were rescheduled."""
+    """Whether workers that may still run tasks need a longer heartbeat period. Those of a down worker were rescheduled."""
     nodes = [Node.from_api(api_node(node)) for node in stored.nodes.values()]
     has_workers = any(node.role == "worker" and node.state != "down" and node.id not in lost_nodes for node in nodes)
     return has_workers and bool(entries(stored))

@@ -39,7 +39,7 @@ def other_managers(facts: StateFacts) -> list[str]:
 
 
 def losses(before: RawInventory, now: RawInventory) -> tuple[list[str], dict[str, t.Any]]:
-    """Say what a swarm has lost since an inventory, and return the difference as well.
+    """Describe the objects that a swarm has lost since an inventory, and also return the full difference.
 
     Additional objects are not a loss: they were created while the backup was made.
     """
@@ -103,8 +103,7 @@ class LoneManager:
         return wait_for(probe, bool, attempted=attempted, timeout=limit, tolerate=_TRANSIENT, remedy=remedy)
 
     def wait_until_up(self) -> bool:
-        """Wait until the engine, which was just started, answers. Returns whether it is in no swarm, and only waits to
-        be told to force a new cluster."""
+        """Wait until the engine answers after its start. Returns whether it is in no swarm, and so ready to force a new cluster."""
         state = self._poll("reach the engine after its start", lambda: self.engine.local_state().state)
         return state == "inactive"
 
@@ -227,7 +226,7 @@ class LoneManager:
             self.key = next((key for key in current if key in others), self.key)
 
     def key_problems(self) -> list[str]:
-        """Wait until the engine has encrypted the node key again with the expected unlock key, or say what is wrong."""
+        """Wait until the engine has encrypted the node key again with the expected unlock key. Returns the problems that remain."""
 
         def problems() -> list[str]:
             node_key = node_keys.parse_node_key((self.directory / NODE_KEY).read_bytes())

@@ -85,7 +85,7 @@ class ManagerMove(Recover):
         return facts
 
     def carry_out(self, planned: MoveResult) -> MoveResult:
-        """Move the manager, or roll back and raise. If it has its addresses, clean up after an interrupted move."""
+        """Give the manager its new addresses, or roll back and raise. If it has them already, clean up after an interrupted move."""
         if not planned.relocated:
             return dataclasses.replace(planned, changed=survey(self.engine).state == "manager" and self.tidy())
         dummy, replaced = self.replace_state()

@@ -116,7 +116,7 @@ class ParkingPlan:
         self._tasks = by_service(self._workloads.tasks)
 
     def _carry_pins(self) -> dict[str, Region]:
-        """Pin each service to its new node if it has moved with its data since the store was written, and return those."""
+        """Plan new pins for the services that have moved with their data since the store was written. Returns those services by ID."""
         carried = {}
         for service in filter(self._may_park, self._workloads.services):
             before = constraints_of(service["Spec"])
@@ -150,7 +150,7 @@ class ParkingPlan:
         return slots[0] if all(self._arrival(service, slot, hosts[-1]) > pinned_at for slot in slots) else None
 
     def _arrival(self, service: Json, slot: ParkedSlot, host: HostStorage) -> int:
-        """Return when a host last started a slot, or its data was made the current one there; 0 if it lacks that data."""
+        """Return when a host last started a slot or received its current data; 0 if the host lacks that data."""
         data = slot.data(service, self._workloads.policy)
         if not self._data(service, slot) or not host.has(data):
             return 0
@@ -174,7 +174,7 @@ class ParkingPlan:
         return not {PARKED, HOLD}.isdisjoint(self._services[service["ID"]]["Spec"]["Labels"])
 
     def _is_left_to_end(self, service: Json) -> bool:
-        """Whether it is a running job that Swarm never restarts. It may have finished since, so it gets no standby task."""
+        """Whether a service is a running job that Swarm never restarts. It may have finished since, so it gets no standby task."""
         spec = service["Spec"]
         tasks = self._workloads.active_tasks[service["ID"]]
         runs_once = (
@@ -183,7 +183,7 @@ class ParkingPlan:
         return runs_once and {task.state for task in tasks} == {"running"} and not self._is_marked(service)
 
     def _exited(self, service: Json) -> list[Task]:
-        """Return the ended tasks of a service whose slots, or nodes if it is global, start again."""
+        """Return the tasks of a server that exited with status 0 and will be started again by this restore."""
         return clean_exits(service["Spec"], self._tasks[service["ID"]]) if self._starts_exited_servers else []
 
     def _stays_exited(self, service: Json) -> bool:
@@ -219,7 +219,7 @@ class ParkingPlan:
 
     @functools.cached_property
     def parked(self) -> list[tuple[Json, Parking]]:
-        """Each service to park, with its spec as the user wrote it."""
+        """The services to park, each with its spec as the user wrote it, and its parking."""
         # Any node may have restarted, or may run other tasks than the store lists.
         effects = impact_of(self._workloads, list(self._workloads.nodes), Event.RESTART).effects
         may_stay_dead = {effect.service_id for effect in effects if effect.may_stay_dead}
@@ -282,7 +282,7 @@ class ParkingPlan:
 
     @property
     def guarded_mounts(self) -> dict[str, bool]:
-        """For the source of each mount, whether all its tasks wait until the data is there. Templates of tasks stay."""
+        """Whether all tasks of a mount wait until its data is there, by mount source. Per-task templates stay unexpanded."""
         blocked = set()
         for service, parking in self.parked:
             if parking.blocked and all(slot.hostname for slot in parking.slots):
@@ -300,7 +300,7 @@ class ParkingPlan:
         return found
 
     def lines(self) -> list[str]:
-        """Describe what will happen to the applications."""
+        """Return the plan's lines on what the forced new cluster will do to the applications."""
         idle = self._workloads.nodes.keys() - {host.node_id for host in self._hosts}
         lines = [*self._renaming.lines, *self._pin_lines, *self.impact.with_idle_nodes(idle).lines()]
         here = [host for host in self._hosts if host.hostname == self._here.hostname]  # also as it is about to be
@@ -327,7 +327,7 @@ class ParkingPlan:
         return [*lines, *(self._describe_job(service, slot) for service, slot in self._jobs), *self._job_lines()]
 
     def staying(self) -> dict[str, str]:
-        """Return the line of each task that stays with its data, by the name of the task."""
+        """Return the plan's line for each task that stays with its data, by task name."""
         return {
             f"{service['Spec']['Name']}.{slot.number}": self._describe_slot(service, slot)
             for service, parking in self.parked
@@ -350,7 +350,7 @@ class ParkingPlan:
         return sorted(set(found))
 
     def left_data(self) -> list[str]:
-        """Warn of each task that returns to its data, and leaves behind what it has written on another node."""
+        """Return a warning for each task that returns to its data, and leaves newer writes behind on another node."""
         lines = []
         for service, parking in self.parked:
             for slot in parking.slots:
@@ -362,7 +362,7 @@ class ParkingPlan:
         return lines
 
     def _job_lines(self) -> t.Iterator[str]:
-        """Name the jobs that may run again, or will not end their run."""
+        """Yield the plan's lines on jobs that may run again, or will not finish their run."""
         staying = {host.node_id for host in self._hosts}.intersection(
             node.id for node in self._workloads.nodes.values() if node.role == "worker"
         )
@@ -382,7 +382,7 @@ class ParkingPlan:
                 yield f"periodic job {service['Spec']['Name']} will next run after its full restart delay"
 
     def _aligned_tasks(self) -> t.Iterator[bytes]:
-        """Yield the entries that keep idle jobs from running because their placement has changed since their last run."""
+        """Yield the raft entries that keep an idle job from running again after a change of its placement."""
         for service in self._workloads.services:
             is_idle = self._workloads.activity(service).is_idle or self._workloads.may_have_finished(service)
             if self._is_marked(service) or not is_idle:
@@ -392,7 +392,7 @@ class ParkingPlan:
             yield from (edits.align_task(task, stored) for task in completed if has_other_placement(task, stored))
 
     def _forgotten_tasks(self) -> t.Iterator[bytes]:
-        """Yield the entries that start global servers again. Swarm gives a new task to each node that has no history of one."""
+        """Yield the raft entries that restart exited global servers: Swarm gives a new task to a node without task history."""
         for service in self._exited_global_services:
             nodes = {task.node_id for task in self._exited(service)}
             for task in self._tasks[service["ID"]]:
@@ -417,7 +417,7 @@ class ParkingPlan:
         return entries
 
     def _task(self, service: Json, slot: ParkedSlot, constraint: str, *, is_delayed: bool = False) -> bytes:
-        """Return the log entry that creates a task with one more constraint than its service has."""
+        """Return the raft entry that creates a standby task for a slot, with one more constraint than its service has."""
         stored = self._stored.services[service["ID"]]
         cluster = next(iter(self._stored.clusters.values()))
         own = service["Spec"]["TaskTemplate"].get("Placement") or {}
@@ -476,7 +476,7 @@ class ParkingPlan:
         return slot
 
     def _slots(self, service: Json) -> tuple[ParkedSlot, ...]:
-        """Return the slots of a service. One that has stopped after it had left its data starts on that data again."""
+        """Return the slots of a service, each with the node to start on. A slot that stopped away from its data returns to the data."""
         wanted = [task for task in self._tasks[service["ID"]] if task.desired not in REPLACED]
         numbers = sorted({task.slot for task in (*wanted, *self._exited(service))})
         slots = [self._slot(service, number) for number in numbers]
@@ -520,7 +520,7 @@ class ParkingPlan:
         return DataLocator(self._workloads, self._host_of)
 
     def _stored_slot(self, service: Json, number: int, last: Task | None) -> ParkedSlot:
-        """Read a slot from the store. An earlier parking or hold may know more than the task history."""
+        """Return a slot with the node that the raft store has for it. An earlier parking or hold may know more than the task history."""
         spec = self._services[service["ID"]]["Spec"]
         parking = Parking.of(spec)
         held = Hold.of(spec["Labels"])

@@ -185,7 +185,7 @@ class Recover(ForceNewCluster):
         )
 
     def result(self, outcome: RecoveryOutcome, *, changed: bool) -> RecoverResult:
-        """Return the module's result. Call prepare() first."""
+        """Build the result of swarm_recover with this outcome. Call prepare() first."""
         identity = self._identity
         moved_from = None
         if self.relocation is not None and self.moves:
@@ -224,7 +224,7 @@ class Recover(ForceNewCluster):
         return facts
 
     def is_untidy(self) -> bool:
-        """Whether tidy() would find anything."""
+        """Whether an interrupted run has left files, expelled nodes or changed settings behind."""
         has_leftovers = bool(self.state.leftovers() or expelled_nodes(self.engine))
         return has_leftovers or are_changed(self.engine) or settings_file.exists(self.state.path)
 

@@ -18,7 +18,7 @@ from ...workloads.node_map import NodeMap
 
 @dataclasses.dataclass(frozen=True)
 class Renaming:
-    """A store with other host names. It does no I/O."""
+    """The objects of a raft store with new host names, and the log entries that rename them. It does no I/O."""
 
     stored: StoredWorkloads  #: as it is after the entries
     entries: list[bytes]
@@ -26,7 +26,7 @@ class Renaming:
 
     @classmethod
     def of(cls, stored: StoredWorkloads, hostnames: t.Mapping[str, str]) -> Renaming:
-        """Plan the renaming. `hostnames` has the new names by node ID."""
+        """Plan the new host names of nodes, also in the constraints of services. `hostnames` has the new names by node ID."""
         known = {key: name for key, name in hostnames.items() if key in stored.nodes}
         nodes = {key: edits.renamed_node(stored.nodes[key], name) for key, name in known.items()}
         successors = NodeMap(

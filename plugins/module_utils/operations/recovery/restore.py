@@ -112,7 +112,7 @@ def _with_last_entries(opened: OpenedArchive) -> OpenedArchive:
 
 
 class Restore(ForceNewCluster):
-    """One restore on this host."""
+    """Restores a swarm from an archive, with this host as its only manager."""
 
     what = "restore"
     copies_own_state = False
@@ -198,7 +198,7 @@ class Restore(ForceNewCluster):
         return self._checked
 
     def _unknown_nodes(self, opened: OpenedArchive) -> t.Iterator[Refused]:
-        """Refuse to revoke the restored manager, or a node that the archive lacks."""
+        """Yield a refusal if the nodes to revoke include the restored manager, or a node that the archive lacks."""
         others = {node.id for node in opened.contents.of_kind("nodes")} - {self.facts.node_id}
         if unknown := [node_id for node_id in self.revocation.node_ids if node_id not in others]:
             cause = f"the archive has no node {', '.join(unknown)} besides the manager that is restored"
@@ -274,7 +274,7 @@ class Restore(ForceNewCluster):
         return sorted({role for role, token in newer if token != restored.get(role)})
 
     def _likeness(self) -> StoreRelation:
-        """Compare the state of this host with the copy.
+        """Compare the raft store of this host with the one from the archive.
 
         After a power cut during a restore, they are equal apart from offline edits.
 

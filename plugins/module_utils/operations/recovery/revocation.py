@@ -26,7 +26,7 @@ EXPELLED = "quorate.swarm.expelled"
 
 @dataclasses.dataclass(frozen=True)
 class Revocation:
-    """What a swarm stops accepting.
+    """The join tokens and node certificates that a recovered swarm stops accepting.
 
     Attributes:
         join_tokens: Whether both join tokens are replaced.

@@ -45,7 +45,7 @@ def exists(state_directory: Path) -> bool:
 
 
 def discard(state_directory: Path) -> None:
-    """Remove the file, if there is one."""
+    """Remove the file swarm.settings, if there is one."""
     path = _path(state_directory)
     try:
         path.unlink(missing_ok=True)

@@ -55,7 +55,7 @@ class Unpark:
         self._changed = False
 
     def run(self) -> UnparkResult:
-        """Release what can be released, and return the result of swarm_unpark."""
+        """Start the tasks of parked services, release the services where that is safe, and return the result of swarm_unpark."""
         first = parked = self._read_with_retries()
         if not self._host.check:
             watch(self._advance, bool, first=False, timeout=self._timeout, tolerate=ELECTION_ERRORS)
@@ -132,21 +132,21 @@ class Unpark:
         )
 
     def _is_awaited(self, node: Node) -> bool:
-        """Whether the managers' view of an uninspected node may still be stale."""
+        """Whether to keep waiting for an uninspected node, because the managers' view of it may still be stale."""
         now = time.monotonic()
         if node.state == "ready":
             return now - self._ready_since.setdefault(node.id, now) < min(REPORTED, self._timeout / 2)
         return (node.role, node.state) == ("worker", "unknown") and now - self._began < _RECONNECT
 
     def _advance(self) -> bool:
-        """Take the next steps. Returns whether waiting longer would change nothing."""
+        """Release the parked services that are ready, and open the gates of the others. Returns whether further waiting is useless."""
         parked = [service for service in self._read() if not self._release(service)]
         self._open_gates(parked)
         states = {verdict.state for service in parked for verdict in service.verdicts}
         return states.isdisjoint((SlotState.CHANGING, SlotState.STARTABLE))
 
     def _release(self, service: ParkedService, *, is_last_chance: bool = False) -> bool:
-        """Release a service if that is safe. Returns whether it was safe."""
+        """Give a parked service its own spec back if no task could start away from its data. Returns whether it was released."""
         hold = service.hold()
         obstacles = service.unsettled if hold is None else []
         if is_last_chance:
@@ -164,7 +164,7 @@ class Unpark:
         return True
 
     def _restore_spec(self, parked: ParkedService, hold: Hold | None) -> None:
-        """Undo the parking, by a rollback unless the service has been updated since.
+        """Give a parked service its own spec back, by a rollback unless the service has been updated since.
 
         An engine may add defaults to a spec that an older engine wrote. An update would then replace every task.
         """

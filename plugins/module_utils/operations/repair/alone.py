@@ -40,7 +40,7 @@ class RepairAlone(ForceNewCluster):
         self.old_key = unlock_key_text(key) if key else ""
 
     def preview(self) -> None:
-        """Put the effect on the applications into the findings. Only a trial copy is written, and removed again."""
+        """Record in the findings how the repair would affect the applications. Only a trial copy is written, and removed again."""
         self.require_replaceable()
         with create_trial_copy(self.host, self._diagnosis) as (copy, facts):
             self.plan_workloads(copy, facts)

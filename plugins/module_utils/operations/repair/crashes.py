@@ -24,7 +24,7 @@ class Rollback:
 
 
 def logged_rollback(host: Host, last_index: int) -> Rollback | None:
-    """Return the rollback that an engine has found in the log that is still on this disk, which ends at `last_index`.
+    """Find in the journal the engine's panic that its raft log, which ends at `last_index`, was rolled back.
 
     It need not be in the last run: systemd starts the engine again, and with autolock that one waits for its key.
     """

@@ -67,7 +67,7 @@ def engine_state(host: Host) -> tuple[str, str]:
 
 
 class Diagnosis:
-    """The condition of this node.
+    """What is damaged on this node, and how it can be repaired.
 
     Attributes:
         state: That of the engine.
@@ -190,7 +190,7 @@ class Diagnosis:
             yield Damage("task_database", say.text("{} is corrupt: {}", path, cause), repair)
 
     def _network_database_damage(self) -> t.Iterator[Damage]:
-        """Check the network database. It has the format of the task database, and causes the same panic message."""
+        """Yield the damage of a corrupt network database. It has the format of the task database, and causes the same panic message."""
         path = self._host.state.path.parent / NETWORK_DATABASE
         if not self.is_loaded and (cause := task_database_damage(path)):
             repair = (
@@ -199,7 +199,7 @@ class Diagnosis:
             yield Damage("network_database", say.text("{} is corrupt: {}", path, cause), repair)
 
     def _engine_database_damage(self) -> t.Iterator[tuple[Path, Damage]]:
-        """Check the other databases of that format, unless the engine has started with them."""
+        """Yield each of the engine's other databases that is corrupt, with its damage. Only a stopped engine is checked."""
         if self.state != "daemon_down":
             return
         for pattern in ENGINE_DATABASES:

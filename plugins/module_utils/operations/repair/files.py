@@ -34,7 +34,7 @@ _REISSUE = "issue a new certificate for the same node and key"
 
 @dataclasses.dataclass(frozen=True)
 class RepairSource:
-    """What the replacements are made from: a manager's own raft store, or what a manager has told a worker."""
+    """The sources of replacement files: a manager's own raft store, or what a manager has told a worker."""
 
     root_ca: bytes
     issue: t.Callable[[], bytes]
@@ -174,7 +174,7 @@ def docker_state(source: RepairSource, given: NetworkSettings, addresses: t.Sequ
     """Return a new docker-state.json. It always has `LocalAddr`, because the engine would otherwise need a default route."""
 
     def resolved(setting: str, port: int) -> str:
-        """Return the engine stores IP:port, where the inventory may name an interface or omit the port."""
+        """Turn an inventory setting, which may name an interface or omit the port, into the IP:port that the engine stores."""
         name, given_port = split_address(setting)
         ip = next((known.address for known in addresses if known.interface == name), name)
         return f"{f'[{ip}]' if ':' in ip else ip}:{given_port if setting.endswith(f':{given_port}') else port}"

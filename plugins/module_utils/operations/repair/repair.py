@@ -24,7 +24,7 @@ from .trial import require_room_for_copy
 
 
 def repair(host: Host) -> RepairResult:
-    """Return the result of swarm_repair."""
+    """Diagnose this node, repair it unless this is a preview or check mode, and return the result of swarm_repair."""
     preview = host.params["preview"]
     host.check = host.check or preview
     tidied = not host.check and _tidy(host)

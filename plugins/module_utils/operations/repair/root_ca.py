@@ -43,7 +43,7 @@ def valid_certificate(stored: StoredState) -> bytes:
 
 
 def write_certificate(stored: StoredState, copy: Path, pem: bytes) -> None:
-    """Append the certificate to the log of a copy, which must then force a new cluster before it meets another log."""
+    """Append a root CA certificate to the raft log of a copy. The copy must force a new cluster before it meets another log."""
     keys = node_keys.raft_keys(t.cast(node_keys.NodeKey, stored.key.value), stored.unlock_key)
     (cluster,) = stored_workloads(copy, keys).clusters.values()
     append(copy, [keys.seal(replace_root_certificate(cluster, pem))])

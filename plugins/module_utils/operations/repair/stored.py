@@ -29,7 +29,7 @@ _LARGEST = 1 << 20
 
 @dataclasses.dataclass(frozen=True)
 class File(t.Generic[T]):
-    """A small file: its parsed `value`, or else its `problem`."""
+    """A small file of the state directory: its parsed `value`, or else its `problem`."""
 
     path: Path
     content: bytes = dataclasses.field(default=b"", repr=False)
@@ -146,7 +146,7 @@ class StoredState:
 
     @functools.cached_property
     def member(self) -> RaftMember | None:
-        """This manager in the saved store; None if it is not a member there."""
+        """This manager's raft member in the salvaged store; None if it is not a member there."""
         saved = self.saved
         certificate = self.certificate.value
         if saved.owner is not None:

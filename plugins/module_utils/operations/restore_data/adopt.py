@@ -68,7 +68,7 @@ def _pairs(host: Host, volumes: Volumes, node_id: str) -> t.Iterator[tuple[Locat
 
 
 def _has_entries(volumes: Volumes, location: Location) -> bool:
-    """Whether there is anything to move. An interrupted run may have done that already."""
+    """Whether a volume has content to move to its new name. An interrupted run may have moved it already."""
     directory = volumes.directory(location.data.source)
     return location.is_in_data_root and (directory.is_symlink() or (directory.exists() and bool(os.listdir(directory))))
 

@@ -37,7 +37,7 @@ def list_staged(host: Host) -> DataRestoreResult:
 
 
 def revert(host: Host) -> DataRestoreResult:
-    """Give the locations of the option data their previous data back. With give_up, overwritten data stays as it is."""
+    """Put the previous data back into the volumes and bind mounts of the option `data`. With give_up, overwritten data stays as it is."""
     volumes = volumes_here(host)
     on_network = network_restores.unfinished(volumes)
     given = (
@@ -121,7 +121,7 @@ CANCEL_STEPS: dict[str, t.Callable[[Host], DataRestoreResult]] = {
 
 
 def _search(host: Host, volumes: Volumes) -> list[Leftover]:
-    """Return the workspaces of all volumes, of the given and the backed-up paths, and of the mounts inside these."""
+    """Find the workspaces that restores have left, for all volumes, the given and the backed-up paths, and mounts inside these."""
     locations = {volume.data: volume for volume in volumes.locate_all()}
     recorded = []
     for record in read_lineages(volumes.root):

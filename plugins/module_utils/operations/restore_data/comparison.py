@@ -48,7 +48,7 @@ class _Tally:
 
 
 def summarize(path: Path) -> ContentSummary:
-    """Count the regular files at or below a path, which need not exist."""
+    """Return the number, size and newest modification time of the regular files at or below a path, which need not exist."""
     tally = _Tally()
     with contextlib.suppress(FileNotFoundError):
         for dummy, status in walk(path, NOTHING, is_live=True):
@@ -88,7 +88,7 @@ class SnapshotComparison:
         return not (self.missing or self._different or self.find_different())
 
     def find_different(self) -> list[Path]:
-        """Return the paths that exist with other content. This may read the whole snapshot."""
+        """Return the paths whose content on this host differs from the snapshot. This may read the whole snapshot."""
         if self._unsure:
             self._compare_contents()
             self._different += map(Path, self._unsure)

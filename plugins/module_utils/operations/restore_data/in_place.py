@@ -65,7 +65,7 @@ def _place_key(host: Host, snapshot: SnapshotStep) -> str:
 
 
 def undo_snapshots(host: Host, repository: DataRepository, steps: t.Iterable[SnapshotStep]) -> list[SnapshotStep]:
-    """Rewrite the steps of a restore for an undo.
+    """Replace the snapshots of a restore by those that undo it.
 
     Each destination gets the data that the first in-place restore since the ID in the option `undo` has saved.
     """
@@ -158,7 +158,7 @@ class Overwrite:
 
     @property
     def reusable_bytes(self) -> int:
-        """The space of the current data, unless that is in the workspace already."""
+        """The disk space that overwriting the current data frees; 0 if that data is in the workspace already."""
         return 0 if self.staging.taken_data else partial_trees.measure(self._path, self._excludes).allocated
 
     def require_storable(self) -> None:
@@ -190,7 +190,7 @@ class Overwrite:
             repository.read_all(self._snapshot.snapshot, self._snapshot.entry)
 
     def save(self) -> None:
-        """Store the current data, which no container may use, and read it back.
+        """Store the current data in the repository, and read it back. No container may use the data.
 
         restic does not upload content that the repository lists, even if it is damaged there.
         """

@@ -45,7 +45,7 @@ class Download:
 
     @property
     def is_optional(self) -> bool:
-        """Whether it replaces nothing, and fails nothing else."""
+        """Whether the snapshot is optional: its failure does not fail the others."""
         return self.snapshot.optional
 
     @property
@@ -65,7 +65,7 @@ class RestoreDestination:
 
 
 class RestoreLayout:
-    """The snapshots of a module's options on this host. `downloads` has those that are authoritative for any path."""
+    """Which of the requested snapshots restores which path of this host. `downloads` has those that restore any path."""
 
     def __init__(
         self,
@@ -75,7 +75,7 @@ class RestoreLayout:
         *,
         replaces: bool = False,
     ) -> None:
-        """Assign the paths. `spared` are real paths that stay as they are when the data around them is replaced."""
+        """Assign each path to one snapshot. `spared` are real paths that stay as they are when the data around them is replaced."""
         self._volumes = volumes
         self._spared = set(spared)
         #: The recorded links that this host lacks. All paths of the layout assume that they exist.
@@ -115,11 +115,11 @@ class RestoreLayout:
         ]
 
     def requested_for(self, download: Download) -> list[RestoreDestination]:
-        """Return the destinations of a snapshot as they were given, including those for which another one is authoritative."""
+        """Return the destinations that were requested for a snapshot, including those that another snapshot restores."""
         return [destination for destination in self.destinations if destination.requested is download]
 
     def owner(self, path: Path) -> tuple[Download, Staging] | None:
-        """Return the innermost requested copy that has a real path."""
+        """Return the download and the staging of the innermost requested copy that contains a real path; None if no copy does."""
         return next((self._owners[directory] for directory in (path, *path.parents) if directory in self._owners), None)
 
     def stands_alone(self, download: Download) -> bool:

@@ -18,7 +18,7 @@ from ...wait import watch
 
 
 def await_release(host: Host) -> DataRestoreResult:
-    """Wait until the option data is unused. Check mode ignores the services that will be stopped. Raises Refused."""
+    """Wait until no container here uses the data to replace. Check mode ignores services that will be stopped. Raises Refused."""
     volumes = Volumes(host.engine, host.state.path.parent)
     locations = []
     for given in host.params["data"]:

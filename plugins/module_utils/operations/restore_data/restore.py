@@ -64,7 +64,7 @@ def restore_data(host: Host) -> DataRestoreResult:
 
 
 class _DataRestore:
-    """Carries out the part of a plan that the option `state` asks for, under the data lock."""
+    """Restores data on this host as far as the option `state` asks, under the data lock."""
 
     def __init__(self, context: RestoreContext, plan: DownloadPlan) -> None:
         self._context = context
@@ -113,7 +113,7 @@ class _DataRestore:
             self._recorder.record_progress()
 
     def _is_needed_later(self, entry: PlannedDownload) -> bool:
-        """Whether a later run may need the workspace, also that of a place which was used while it awaited a snapshot."""
+        """Whether a download's workspace must be kept for a later run: the download failed, is postponed or is still awaited."""
         if entry.decision.action == "leave":
             return any(destination.download is entry.download for destination in self._plan.awaited)
         return bool(entry.problem) or entry.decision.action == "postpone"
@@ -167,7 +167,7 @@ class _DataRestore:
                 self._running.pop(oldest).result()
 
     def _cancel_downloads(self) -> None:
-        """End the downloads in the background, so that none writes after the data lock is released."""
+        """End the background downloads, so that none writes after the data lock is released."""
         self._context.downloader.repository.cancel_downloads()
         concurrent.futures.wait(self._running.values(), timeout=2 * GRACE)
         for entry, future in self._running.items():
@@ -268,7 +268,7 @@ def _clean(context: RestoreContext, downloads: t.Iterable[Download]) -> bool:
 
 
 class RestoreRecorder:
-    """Writes the records of one run of swarm_data_restore, after its moves."""
+    """Records which data one run of swarm_data_restore has put in place, for later backups and parked services."""
 
     def __init__(self, context: RestoreContext, plan: DownloadPlan) -> None:
         self._context = context

@@ -56,7 +56,7 @@ class DataRestoreChecks:
         self._image_problems: dict[str, str] = {}
 
     def run(self) -> None:
-        """Raise all obstacles before anything is changed. With keep_going, an obstacle to one item fails only that item."""
+        """Raise all obstacles to the restore before any change. With keep_going, an obstacle to one item fails only that item."""
         plan = self._plan
         self._check_optional()
         if self._follows_download and (self._images.missing or not all(entry.overwrite for entry in plan.missing)):
@@ -110,7 +110,7 @@ class DataRestoreChecks:
                 entry.problem = error
 
     def _in_use(self) -> t.Iterator[Refused]:
-        """Yield a refusal for each location that a container uses which is not stopped for the restore. A reserved location can wait."""
+        """Yield a refusal for each location in use by a container that the restore does not stop. A reserved location can wait."""
         replaces = self._context.replaces
         reserved = {part for entry in self._plan.wanted for part in entry.reserved}
         stagings = [staging for staging in self._plan.exclusive if replaces or staging not in reserved]
@@ -140,7 +140,7 @@ class DataRestoreChecks:
         )
 
     def _check_snapshots(self) -> None:
-        """Fail each image and download that the repository lacks. Raises CopyFailed if that does not open."""
+        """Fail each image and download whose snapshot the repository lacks. Raises CopyFailed if the repository does not open."""
         images = {name: image.snapshot for name, image in self._images.required.items()}
         downloads = {entry: entry.download.snapshot.snapshot for entry in self._plan.missing}
         snapshots = [*images.values(), *downloads.values()]
@@ -172,7 +172,7 @@ class DataRestoreChecks:
             raise Refused(f"run the restore command for {download}", self._image_problems[name], _IMAGE_REMEDY)
 
     def _check_room(self) -> None:
-        """Refuse what is required and does not fit. Leave out the optional images that would take its space."""
+        """Refuse if the required data and images do not fit on disk. Leave out the optional images that would take their space."""
         downloads = [entry.download for entry in self._plan.missing]
         reused = {entry.download: entry.overwrite.reusable_bytes for entry in self._plan.missing if entry.overwrite}
         fitting = list(self._images.required.values())

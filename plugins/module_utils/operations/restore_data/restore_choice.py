@@ -59,7 +59,7 @@ class DataDecision:
 
 
 def decide(found: FoundContent, options: SnapshotOptions) -> DataDecision:
-    """Choose the action for one snapshot. Only a proof or the user's choice settles what happens to content."""
+    """Choose whether a snapshot is restored, postponed or left out. Only a proof or the user's choice settles what happens to content."""
     if found.is_occupied and options.choice == "unchecked":
         return DataDecision("leave")
     if options.is_optional:
@@ -83,7 +83,7 @@ def decide(found: FoundContent, options: SnapshotOptions) -> DataDecision:
 
 
 def _decide_optional(found: FoundContent, choice: str) -> DataDecision:
-    """Replace other versions of files if the user has chosen the backup, and else add only what is missing."""
+    """Choose the action for an optional snapshot: replace differing files if the user chose the backup, else add missing ones."""
     if not found.is_occupied:
         return DataDecision("restore")
     if found.proof:  # what was deleted from the original directory stays deleted

@@ -23,7 +23,7 @@ from .restore_plan import DownloadPlan, PlannedDownload, RestoreContext
 
 
 class DestinationObserver:
-    """Observes once for a run. It reads the repository only to compare content for which a proof is asked."""
+    """Inspects the destinations of a restore once per run. It reads the repository only to compare content that needs a proof."""
 
     def __init__(self, context: RestoreContext) -> None:
         self._context = context
@@ -87,7 +87,7 @@ class DestinationObserver:
         return entry
 
     def _choice_for(self, download: Download) -> str:
-        """Resolve the suboption other_content for the content that this host has."""
+        """Decide how existing content at a snapshot's destinations is treated, by the suboption other_content."""
         choice = "unchecked" if self._context.replaces else download.snapshot.other_content
         if choice == "set_aside_unrelated":
             destinations = (found for found in self._layout.destinations if found.download is download)
@@ -95,7 +95,7 @@ class DestinationObserver:
         return "set_aside" if choice == "replace" else choice
 
     def _proof_of(self, download: Download, choice: str) -> KeptBecause:
-        """Return why the content of an ordinary snapshot may stay."""
+        """Return why the existing content may stay in place of an ordinary snapshot; empty without a proof."""
         if _replaces_survivors(download):
             return "restored" if self._proofs.has_just_restored(download) else ""
         compares = choice == "fail" or (choice == "set_aside" and download.stagings[0] in self._users)
@@ -126,7 +126,7 @@ class DestinationObserver:
         return found, occupied
 
     def _observe_optional(self, download: Download, options: SnapshotOptions) -> tuple[FoundContent, list[Staging]]:
-        """Inspect the destination of an optional copy, like _observe(). Such a copy has no lineage record."""
+        """Inspect the destination of an optional copy, and compare its files with the snapshot. Such a copy has no lineage record."""
         staging = download.stagings[0]
         found = FoundContent(is_occupied=not self._is_absent(download))
         if not found.is_occupied or options.choice == "unchecked":

@@ -43,7 +43,7 @@ class RestoreContext:
         self.proofs = SurvivalProofs(self.volumes, self.layout, self.records, self.downloader)
 
     def tolerate(self, error: SwarmError, *, is_optional: bool = False) -> None:
-        """Raise the error of one item, unless the run may go on without it and the engine and the repository still answer."""
+        """Raise the error of one item, unless the run may skip the item and the engine and the repository still answer."""
         if not self.params["keep_going"] and not is_optional:
             raise error
         self.host.engine.version()
@@ -70,7 +70,7 @@ class PlannedDownload:
 
     @property
     def is_wanted(self) -> bool:
-        """Whether this run puts it in place."""
+        """Whether this run puts the snapshot in place."""
         return self.decision.action in ("restore", "overwrite", "add") and not self.problem
 
 
@@ -100,5 +100,5 @@ class DownloadPlan:
 
     @property
     def exclusive(self) -> list[Staging]:
-        """The places that no container may use. A container keeps running on a mounted file that was deleted."""
+        """The destinations that no container may use during the restore. A container keeps running on a deleted mounted file."""
         return [part for entry in self.wanted if not entry.download.is_optional for part in entry.parts]

@@ -42,7 +42,7 @@ class _DisplacedLink:
 
 
 class RouteRestore:
-    """The routes of one run of swarm_data_restore. `mounts` is its option `routes`.
+    """Recreates the links and directories that lead to mounts. `mounts` is its option `routes`.
 
     Attributes:
         created: The target of each new link by its path; empty for a new disposable directory.
@@ -56,7 +56,7 @@ class RouteRestore:
         self.created = {str(path): target for path, target in self._plan.links.items()}
 
     def create_planned(self) -> None:
-        """Create the planned entries. Those that lead to a copy must precede its download. Raises CopyFailed."""
+        """Create the planned links and directories. Those that lead to a copy must precede its download. Raises CopyFailed."""
         if not self._check:
             with disk_errors("create the links and directories that lead to the mounts"):
                 self._plan.create()
@@ -118,7 +118,7 @@ class RouteRestore:
                 yield _DisplacedLink(path, target, consequence, not self._plan.link_at(path))
 
     def _is_left_behind(self, former: str, present: str) -> bool:
-        """Whether the former end of a route has content, as a reattached disk has."""
+        """Whether data would stay unused at the former target of a link, as on a reattached disk."""
         return former != present and not self._plan.host.is_shared(Path(former)) and trees.has_content(Path(former))
 
     def _differs(self, path: Path, target: str) -> bool:

@@ -68,7 +68,7 @@ def _has_finished(host: Host, service_id: str, spec: Json) -> bool:
 
 
 def require_no_maintenance(host: Host, services: t.Iterable[Json], nodes: t.Iterable[Node]) -> None:
-    """Refuse while a needed node is in maintenance. Once a service is stopped, maintain takes out no further node."""
+    """Refuse to stop services while a needed node is in maintenance. Once a service is stopped, maintain takes out no further node."""
     needed = {host.engine.local_state().node_id, *(key for service in services for key in service["nodes"])}
     require_in_service(Operation.RESTORE_DATA, "stop the services", nodes, needed)
 
@@ -107,7 +107,7 @@ def start(
     unawaited: t.Collection[str] = (),
     observe: Observer | None = None,
 ) -> DataServicesResult:
-    """Undo stop(), and wait until the tasks run. Raises UpdateFailed; a service that does not run stays confined.
+    """Start the stopped services on the nodes with their data, and wait for them. Raises UpdateFailed; a failed one stays confined.
 
     With `probation`, the same tasks must keep running for so many seconds. The services with the IDs `unawaited` are
     only placed, like those that did not run before their stop. A resting job runs at once, so it starts after the others.

@@ -60,7 +60,7 @@ class StagedDownloads:
                     staging.begin()
 
     def fill(self, download: Download, stagings: t.Sequence[Staging]) -> None:
-        """Make the parts ready that begin() has prepared. Raises CopyFailed, or Refused if a disk lacks the room."""
+        """Download a snapshot into its workspaces, and mark them ready. Raises CopyFailed, or Refused if a disk lacks the room."""
         try:
             with disk_errors(f"restore {download}"):
                 self._fetch(download)

@@ -37,7 +37,7 @@ _TIME_TO_RECORD = 10
 
 
 class SurvivalProofs:
-    """Examines the destinations of one run of swarm_data_restore. It changes nothing."""
+    """Looks for proof that existing content continues the backed-up data. It changes nothing."""
 
     def __init__(
         self, volumes: Volumes, layout: RestoreLayout, records: RestoreRecords, downloader: Downloader
@@ -98,7 +98,7 @@ class SurvivalProofs:
         return self._comparisons[download]
 
     def sides(self, destination: RestoreDestination) -> tuple[ContentSummary, ContentSummary]:
-        """Summarize what a destination has, and what its snapshot has."""
+        """Summarize the files at a destination and those in its snapshot, in that order."""
         if destination.download.snapshot.restore:
             stored = ContentSummary(None, destination.given.size, destination.given.created)
         else:
@@ -106,7 +106,7 @@ class SurvivalProofs:
         return summarize(destination.location.path), stored
 
     def outdated_since(self, destination: RestoreDestination) -> str:
-        """Return the time of the record if it shows that the content is an earlier state of the data; else an empty string."""
+        """Return when a destination's content was last confirmed, if it is an earlier state of the backed-up data; else empty."""
         record = current_record(self._volumes.root, destination.location)
         if not record or record.id != destination.given.lineage or record.snapshot.startswith((DECLINED, PROVEN)):
             return ""
@@ -133,7 +133,7 @@ class SurvivalProofs:
         return any(mount.covers(path) for mount in new for path in self.compare(download).missing)
 
     def _of_place(self, staging: Staging) -> KeptBecause:
-        """Find a proof for a place under any of its names."""
+        """Return why the content of one location may stay, checking each of its names; empty without a proof."""
         if staging.is_in_place:
             return "restored"
         for destination in self._layout.destinations:
@@ -145,7 +145,7 @@ class SurvivalProofs:
         return ""
 
     def by_record(self, destination: RestoreDestination) -> KeptBecause:
-        """Return the proof that the lineage record gives, if any. A record can outlive its directory, or be copied without all of it."""
+        """Return why a destination's content may stay by its lineage record, or empty. A record can outlive its files, or be copied."""
         given = destination.given
         location = destination.location
         record = current_record(self._volumes.root, location)

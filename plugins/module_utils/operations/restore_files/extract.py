@@ -38,7 +38,7 @@ _NAME = re.compile(r"[a-zA-Z0-9][a-zA-Z0-9_.-]+")
 
 
 class Extraction:
-    """One run of swarm_data_extract. Only a new volume and the restore command of a dump need the engine."""
+    """Restores files into a new place for swarm_data_extract. Only a new volume and the restore command of a dump need the engine."""
 
     def __init__(self, host: Host) -> None:
         self._host = host

@@ -29,7 +29,7 @@ _UNFINISHED = f"{trees.OWN_PREFIX}unfinished-"
 
 
 class NewEntry:
-    """A file or a tree in a directory of this host. Raises Refused if that directory is part of live data."""
+    """A new file or directory on this host that receives restored files. Raises Refused if that directory is part of live data."""
 
     def __init__(self, directory: str, name: str, live_paths: t.Iterable[str]) -> None:
         self._directory = real_path(directory, wait=True)
@@ -81,7 +81,7 @@ class NewEntry:
 
 
 class NewVolume:
-    """A local volume that backups ignore until it is used. It has neither the options nor the labels of the original."""
+    """A new volume for restored files, without the original's options and labels. Backups ignore it until it is used."""
 
     def __init__(self, volumes: Volumes, name: str, file_name: str) -> None:
         """Choose the name of the volume. `file_name` is for content that is a single file."""

@@ -26,7 +26,7 @@ def not_in_copy(paths: t.Sequence[str]) -> Refused:
 
 
 def list_files(repository: DataRepository, snapshot: str, entry: str, paths: t.Sequence[str], most: int) -> StoredFiles:
-    """Describe what is at or below these paths, or everything. Raises Refused if the snapshot lacks one."""
+    """List the files of a snapshot at or below these paths, or all files. Raises Refused if the snapshot lacks a path."""
     repository.require_snapshots({snapshot: "this copy"})
     root = Path("/", entry)
     listed = StoredFiles()

@@ -34,7 +34,7 @@ from ..downloads.download import Downloader, data_names, require_same_ids
 
 
 class DataVerification:
-    """One run of swarm_data_verify."""
+    """Test-restores snapshots and runs their check commands, for swarm_data_verify."""
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -108,7 +108,7 @@ class DataVerification:
         require_room(disk, needed, attempted=f"restore {_names(snapshots)} in {disk}")
 
     def _try(self, trial: Json, snapshots: t.Sequence[SnapshotStep]) -> list[str]:
-        """Run one test restore and its check. Returns what the check has not covered."""
+        """Run one test restore and its check command. Returns what the check has not covered."""
         for snapshot in snapshots:
             if trial["check"] or snapshot.restore:
                 require_same_ids(snapshot, self._volumes.root)

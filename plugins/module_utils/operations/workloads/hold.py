@@ -56,7 +56,7 @@ _ANY_NODE = "node.id!=none"
 
 
 def hold(engine: Engine, impact: Impact, *, timeout: float = 120) -> None:
-    """Hold the tasks that the impact analysis keeps on their node, and note those that Swarm may not restart.
+    """Keep the tasks with local data on their node during a stop, and note the tasks that Swarm may not restart.
 
     Raises Refused or TimedOut.
     """
@@ -182,13 +182,13 @@ class NodeHolds:
 
     @property
     def unstopped(self) -> list[Task]:
-        """The tasks that ran before and have not been replaced. Right after an engine start that may be stale."""
+        """The recorded tasks that Swarm has not replaced yet. Right after an engine start that may be stale."""
         before = {task_id for record in self.records for task_id in record.tasks}
         return [task for task in self.tasks if task.id in before and task.desired not in REPLACED]
 
     @property
     def dead(self) -> list[Task]:
-        """The noted tasks that have ended without a successor."""
+        """The tasks in the node's hold label that have ended without a successor."""
         dead = []
         for task in self.tasks:
             if not self.note or task.id not in self.note.tasks or task.desired != "shutdown":
@@ -236,7 +236,7 @@ class NodeHolds:
         write_hold(self.engine, service_id, spec["Name"], after)
 
     def lift(self, *, excluded: t.Container[str] = ()) -> None:
-        """Undo the holds without waiting for the tasks, except for these service IDs and those of a move."""
+        """Remove the holds on this node without waiting for the tasks, except for the `excluded` services and those of a move."""
         for service_id, held in self.holds.items():
             remaining = dataclasses.replace(held, after_outage=False) if service_id in self.of_move else None
             if service_id not in excluded and remaining != held:
@@ -261,7 +261,7 @@ def _replaces(other: Task, task: Task) -> bool:
 
 
 def force_updated(spec: Json) -> dict[str, t.Any]:
-    """Return the spec of a service that restarts its tasks, as its update_config says (docs/development/swarm_behaviour.md, Tasks)."""
+    """Return a service's spec with ForceUpdate raised, which restarts its tasks (docs/development/swarm_behaviour.md, Tasks)."""
     template = spec["TaskTemplate"]
     return {**spec, "TaskTemplate": {**template, "ForceUpdate": (template.get("ForceUpdate") or 0) + 1}}
 

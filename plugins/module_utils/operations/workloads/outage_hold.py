@@ -42,7 +42,7 @@ _ELECTION = 30
 
 
 class _AlreadyHeld(Exception):
-    """Another manager was faster."""
+    """Another manager has already held the service."""
 
 
 def endangered(workloads: Workloads) -> list[Effect]:
@@ -113,7 +113,7 @@ def hold_after_outage(engine: Engine, policy: Policy, *, check: bool = False) ->
 
 
 def try_to_hold(host: Host) -> bool:
-    """Keep the tasks with their data. Returns whether that changed a service. A failure is only a warning."""
+    """Hold the tasks with local data on their nodes after an outage. Returns whether a service changed. A failure only warns."""
     try:
         with host.steps.step("hold tasks"):
             return hold_after_outage(host.engine, Policy.from_options(host.params), check=host.check).changed
@@ -138,7 +138,7 @@ def _write_once(engine: Engine, effect: Effect, wanted: Hold) -> bool:
 
 
 def release_after_outage(engine: Engine, *, timeout: float, check: bool = False) -> HoldResult:
-    """Release the holds of an outage where the node is back and the tasks run. The result explains the others."""
+    """Release the holds that an outage caused, where the node is back and the tasks run. The result explains the others."""
     if not check:
         # Tasks without a hold are awaited too, so that the caller sees whether they have moved or stay down.
         probe = functools.partial(_has_unknown_nodes, engine)

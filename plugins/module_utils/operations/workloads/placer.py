@@ -124,7 +124,7 @@ class Placer:
         self._write(placed)
 
     def withdraw_pending(self) -> dict[int, str]:
-        """Scale the service down to the tasks that have a node, and return those."""
+        """Scale the service down to the tasks that have a node, and return the node of each such slot."""
 
         def pending() -> list[str]:
             return [task.id for task in self._tasks() if not task.node_id and task.desired in ("ready", "running")]
@@ -169,7 +169,7 @@ class Placer:
                 resume_nodes(self._engine)
 
     def _clear_old_tasks(self) -> list[str]:
-        """List the tasks that remain after scaling to 0. Ended tasks keep their slots until the next update, so write one.
+        """List the tasks left after scaling to 0, and update the service to free their slots, which ended tasks keep until then.
 
         A task that its restart policy does not replace even keeps its slot until Swarm has deleted it.
         """

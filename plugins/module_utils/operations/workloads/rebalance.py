@@ -44,7 +44,7 @@ _SECOND = 1e9
 
 
 def choose(services: t.Iterable[Json], params: t.Mapping[str, t.Any]) -> list[Json]:
-    """Return the services that the options of swarm_rebalance name, by name. An unknown name is refused."""
+    """Return the services that the options of swarm_rebalance select, sorted by name. An unknown name is refused."""
     chosen = []
     unknown = set(params["services"])
     for service in sorted(services, key=lambda service: service["Spec"]["Name"]):
@@ -78,7 +78,7 @@ def has_label(service: Json, wanted: str) -> bool:
 
 
 def _is_left_scaled_up(spec: Json) -> bool:
-    """Whether to undo the scale-up of an interrupted run. Raises Refused for an unreadable label."""
+    """Whether an interrupted run has left a service scaled up. Raises Refused for an unreadable label."""
     overrides = overrides_of(spec)
     return SCALED in overrides and PLACING not in overrides and scaled_back(spec) != spec
 
@@ -185,7 +185,7 @@ def progress(service: Json, tasks: t.Sequence[Task], *, started_before: str) -> 
 
 
 class Rebalance:
-    """One run of swarm_rebalance.
+    """Spreads the tasks of the chosen services evenly over the nodes, for swarm_rebalance.
 
     Attributes:
         results: What became of each service so far; also there when the run fails.
@@ -206,7 +206,7 @@ class Rebalance:
         self.changed = False
 
     def run(self) -> None:
-        """Rebalance the services that were chosen. Where one fails, those after it are not touched."""
+        """Rebalance the chosen services in turn. After a failure, the remaining ones are not touched."""
         self._read_swarm()
         chosen = choose(self._services.values(), self._params)
         for label in self._params["labels"]:
@@ -237,7 +237,7 @@ class Rebalance:
         self._note_crowded_services()
 
     def _relieve_nodes(self, entries: t.Sequence[ServiceBalance]) -> bool:
-        """Move crowded services without data. One move can make room for another, and each evens out the load.
+        """Even out the nodes by moving crowded services without data. One move can make room for another.
 
         Returns: False after the first move that has missed. The scheduler then sees a load that this run does not.
         """
@@ -293,7 +293,7 @@ class Rebalance:
                 raise Refused(f"rebalance service {service['Spec']['Name']}", cause, "Use the method force_update")
 
     def _read_swarm(self) -> None:
-        """Read the swarm. Raises Unsettled while the state of a node, and so of its tasks, is unknown."""
+        """Read the swarm's nodes, services and tasks. Raises Unsettled while the state of a node, and so of its tasks, is unknown."""
         survey(self._engine, settled=True).require_manager()
         workloads = read_workloads(self._engine, Policy.from_options(self._params))
         self._workloads = dataclasses.replace(workloads, anonymous=reported_volumes(self._params["anonymous_volumes"]))
@@ -341,7 +341,7 @@ class Rebalance:
         return ""
 
     def _may_have_anonymous_volume(self, spec: Json) -> bool:
-        """Whether the spec and this manager's copy of the image leave room for a volume that is not disposable."""
+        """Whether a service's tasks may have an anonymous volume that is not disposable, by its spec and this manager's image."""
         image = (spec["TaskTemplate"].get("ContainerSpec") or {}).get("Image") or ""
         if image not in self._image_volumes:
             self._image_volumes[image] = self._read_image_volumes(image)

@@ -35,7 +35,7 @@ UNGUARDED = frozenset(
 
 
 def missing_confirmation(settings: Settings) -> str:
-    """Return the variable ROLE_confirmed of the running role, or of one that includes it, that is not true; else empty."""
+    """Return the name of the ROLE_confirmed variable that the running role or an including role still needs; else empty."""
     for role in reversed(settings.roles):
         variable = f"{role}_confirmed"
         if spec_of(variable) and not boolean(settings.get(variable), strict=False):

@@ -87,7 +87,7 @@ class ModuleAction(PrivateAction):
         )
 
     def _run_with_default_escrow(self, options: Json, settings: Settings, task_vars: t.Any) -> Json:
-        """Use the escrow if one is configured. Raises SwarmError if it is unusable and the task would change the key."""
+        """Run swarm_unlock_key with the escrow, if any. Raises SwarmError if that is unusable and the task would change the key."""
         try:
             call = self._escrowed_call(settings, task_vars)
             if call.escrow is not None:

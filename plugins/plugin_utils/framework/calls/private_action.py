@@ -68,7 +68,7 @@ class PrivateAction(ActionBase):
             connection.set_option("pipelining", configured)
 
     def _remembered_choice(self, task_vars: t.Any, *, is_configured: bool) -> bool:
-        """Whether to pipeline. A host is asked once in a run."""
+        """Whether to send modules to this host on standard input (pipelining). A host is asked once in a run."""
         become = self._connection.become
         if become and become.name != "sudo":  # other methods may log their input, or need a terminal
             return is_configured

@@ -74,7 +74,7 @@ class EscrowedKey:
 
 
 def entry_of(cluster_id: t.Any, key: t.Any) -> EscrowedKey:
-    """Return a new entry. Raises BadEscrow, which never quotes the key, if an argument is malformed."""
+    """Build the escrow entry for an unlock key of a swarm. Raises BadEscrow, which never quotes the key, if an argument is malformed."""
     attempted = "read an unlock key for the escrow"
     if not _CLUSTER_ID.fullmatch(str(cluster_id)):
         raise BadEscrow(attempted, "its cluster_id is not the ID of a swarm", "Take cluster_id from swarm_info")
@@ -118,7 +118,7 @@ def load(text: str | None) -> list[EscrowedKey]:
 
 
 def in_order(entries: t.Iterable[EscrowedKey]) -> list[EscrowedKey]:
-    """Return the entries that are not retired before the others, newest first."""
+    """Sort escrow entries: active keys before retired ones, each newest first."""
     return sorted(entries, key=lambda entry: (entry.retired is None, entry.created), reverse=True)
 
 
@@ -129,7 +129,7 @@ def with_unknown(held: t.Sequence[EscrowedKey], others: t.Iterable[EscrowedKey])
 
 
 def _in_current_layout(content: t.Any) -> t.Any:
-    """Convert what the task files for AWX (a list) and HashiCorp Vault (entries) have stored."""
+    """Convert an escrow from the layouts of the task files for AWX (a list) and HashiCorp Vault (entries) to the current one."""
     if isinstance(content, list):
         return {"schema": SCHEMA, "unlock_keys": content}
     if isinstance(content, dict) and "entries" in content:
@@ -148,10 +148,10 @@ class Store(t.Protocol):
     """Where the text of an escrow is kept."""
 
     def read(self) -> str | None:
-        """Return the text, or None when there is none yet."""
+        """Return the text of the escrow, or None when there is none yet."""
 
     def replace(self, text: str) -> None:
-        """Store this text instead."""
+        """Replace the text of the escrow."""
 
     def lock(self, *, timeout: float) -> t.ContextManager[None]:
         """Keep other runs from writing, where the store can."""
@@ -171,11 +171,11 @@ class ProgramStore:
             yield
 
     def read(self) -> str | None:
-        """Return the text. Raises BadEscrow."""
+        """Return the escrow's text as the program prints it; None if it prints nothing. Raises BadEscrow."""
         return trimmed(self._run("read", "")) or None
 
     def replace(self, text: str) -> None:
-        """Write the text, and read it back. Raises BadEscrow."""
+        """Pass the escrow's text to the program, and verify it by reading it back. Raises BadEscrow."""
         self._run("write", text)
         if load(self.read()) != load(text):
             attempted = f"write the escrow with {self._path}"
@@ -244,7 +244,7 @@ class Escrow:
         return self._change(lambda held: with_unknown(held, entries), check=check)
 
     def retire(self, cluster_id: str, fingerprints: t.Sequence[str], *, check: bool = False) -> bool:
-        """Note that no manager needs some keys of a swarm any more. Returns and raises as add() does."""
+        """Mark keys of a swarm as retired: no manager needs them any more. Returns and raises as add() does."""
 
         def change(held: list[EscrowedKey]) -> list[EscrowedKey]:
             known = {entry.fingerprint: entry for entry in held if entry.cluster_id == cluster_id}

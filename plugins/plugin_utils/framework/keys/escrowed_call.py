@@ -31,7 +31,7 @@ _RECOVERING = frozenset({"history", "move", "recover", "repair", "unlock", "work
 
 @dataclasses.dataclass(frozen=True)
 class EscrowedCall:
-    """One task that uses the escrow."""
+    """One module call that gets its unlock keys from the escrow, and stores new keys there."""
 
     module: str  #: its name without swarm_
     execute: t.Callable[[Json], Json]  #: runs the module with these options
@@ -42,7 +42,7 @@ class EscrowedCall:
     no_log: bool = False
 
     def run(self, options: Json) -> Json:
-        """Return the module's result. Raises SwarmError if the escrow cannot be used."""
+        """Run the module with the escrowed keys, and escrow any key that it returns. Raises SwarmError if the escrow is unusable."""
         if self.module == "unlock_key":
             changes = options.keys() & {"autolock", "rotate", "raft_key"}
             return self._change_key(options) if changes else self._run_and_escrow(options)
@@ -96,7 +96,7 @@ class EscrowedCall:
         return self.escrow
 
     def _test_write(self, options: Json, current_fingerprint: str | None) -> None:
-        """Write the escrow if these options make a new key. Raises Refused if that fails."""
+        """Prove that the escrow is writable before these options make a new key. Raises Refused if the write fails."""
         rotates = boolean(options.get("rotate"), strict=False) or options.get("raft_key") == "replace"
         enables = boolean(options.get("autolock"), strict=False) and not current_fingerprint
         if self.check or not (rotates or enables):
@@ -107,7 +107,7 @@ class EscrowedCall:
             raise Refused(error.attempted, error.cause, error.remedy) from None
 
     def _change_key(self, options: Json) -> Json:
-        """Escrow the current key before it is changed, so that none is lost."""
+        """Escrow the current unlock key, then run the module that changes it, and escrow the new key."""
         entries = self._writable_escrow().entries(self.cluster_id)
         current = options.get("current_fingerprint")
         if current not in [entry.fingerprint for entry in entries]:

@@ -82,7 +82,7 @@ class Rotation:
         return say.text(t"{verified}; {self._older_keys()} retired") if self.older else verified
 
     def describe_absence(self) -> str:
-        """Say what the managers need that did not take part."""
+        """Say which managers did not take part in the rotation, and what they need to come back."""
         absence = say.join(", ", self.missing) + " did not take part"
         if self.older:
             absence += say.text(
@@ -96,7 +96,7 @@ class Rotation:
         return say.join(" and ", map(say.key, self.older))
 
     def verdict(self, *, check: bool) -> str:
-        """Say what has become of the key, and which managers use it."""
+        """Return the closing sentence of a rotation: what became of the unlock key, and on which managers it was tested."""
         swarm = say.swarm(self.swarm.cluster_id)
         verb = "would be" if check else "was"
         if self.change == "rotate":
@@ -142,7 +142,7 @@ def require_escrow(play: Play, attempted: str) -> None:
 
 
 def rotations_of(play: Play) -> list[Rotation]:
-    """Return the rotations with all results so far. Each step returns a problem, or an empty string.
+    """Return each swarm's key rotation, updated with the task results so far. Each step returns a problem, or an empty string.
 
     Unusable settings are a problem of their swarm, or raise Refused if it is the only one.
     """
@@ -183,7 +183,7 @@ def verification_failures(
 
 
 def _may_change_key(options: RotateUnlockKeyOptions, swarm: Swarm) -> bool:
-    """Whether the run may do more than store the current key."""
+    """Whether the options may switch autolock or rotate the key, instead of only storing the current key."""
     cluster = swarm.view.facts.cluster
     is_on = bool(cluster and cluster.autolock)
     if options.only or options.autolock == ("disabled" if is_on else "enabled") or cluster is None:
@@ -297,7 +297,7 @@ def _last_seen_key(rotation: Rotation, play: Play) -> str | None:
 
 
 def _check_retirement(rotation: Rotation, play: Play) -> str:
-    """Check that the old keys were retired."""
+    """Return the problem if retiring the old keys in the escrow has failed; else an empty string."""
     retirement = play.outcomes("retired", EscrowResult).get(str(rotation.swarm.host))
     if retirement and retirement.cause:
         return say.text(t"{rotation.describe_change()}: {retirement.cause}")

@@ -43,7 +43,7 @@ class VaultFile:
         self._vault_id = vault_id
 
     def warn_if_missing(self) -> None:
-        """Warn of what may be a mistyped path. It is no error, because the first key creates the file."""
+        """Warn that the escrow file does not exist: its path may be mistyped. It is no error, because the first key creates it."""
         if os.path.exists(self.path):
             return
         hint = "If you had that file, put it back. Otherwise the first key will create it."
@@ -80,7 +80,7 @@ class VaultFile:
         return None if encrypted is None else self._decrypt(encrypted)[0]
 
     def replace(self, text: str) -> None:
-        """Encrypt the text, write it, read it back, and only then put it in the place of the file. Hold the lock meanwhile.
+        """Replace the file with the encrypted text, after verifying a temporary copy. The caller must hold the lock.
 
         Raises:
             BadEscrow: The write failed. The file is unchanged unless the message says otherwise.
@@ -120,7 +120,7 @@ class VaultFile:
             raise BadEscrow(f"read {self.path}", cause, "Run Ansible as the owner of the file") from None
 
     def _read_vault(self) -> bytes | None:
-        """Return the file as ansible-vault would have written it. Raises BadEscrow if it is in clear or damaged."""
+        """Return the encrypted content as ansible-vault would write it, or None without a file. Raises BadEscrow if plain or damaged."""
         content = self._read_bytes()
         if content is None:
             return None

@@ -15,7 +15,7 @@ from .decoding import COLLECTIONS, MAPPINGS, UNIONS, BadResult, decode, is_requi
 
 
 def complete(kind: t.Any, value: t.Any) -> t.Any:
-    """Return a copy with an empty value for each null and each missing field. What has the wrong type is left as it is."""
+    """Return a copy of a value with nulls and missing fields filled with empty values. Values of a wrong type stay as they are."""
     origin = t.get_origin(kind)
     arguments = t.get_args(kind)
     if kind is t.Any:

@@ -29,7 +29,7 @@ class BadResult(SwarmError):
 
 
 def decode[T](kind: type[T], value: t.Any, path: str = "") -> T:
-    """Parse a value. Unknown keys are ignored. A class whose JSON differs from its fields defines from_json.
+    """Parse JSON into a value of the type `kind`. Unknown keys are ignored. A class whose JSON differs from its fields defines from_json.
 
     Args:
         kind: A dataclass, or an annotation such as list[Node].

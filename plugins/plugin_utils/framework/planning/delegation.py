@@ -18,7 +18,7 @@ _OPERATIONS = frozenset({"bring_nodes_back", "move_manager", "recover_quorum", "
 
 
 def requested(operation: str, task_vars: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the delegates of the running role."""
+    """Return the hosts outside the play that the running role reaches by delegation."""
     return list(task_vars.get("__swarm_delegates", ())) if operation in _OPERATIONS else []
 
 

@@ -15,7 +15,7 @@ from .host_info import HostInfos
 
 
 def matching(typed: t.Iterable[str], known: t.Collection[str]) -> list[str]:
-    """Spell each name as it is known, ignoring case and a port. An unknown or ambiguous name stays as typed."""
+    """Return typed host names in their known spelling, ignoring case and a port. An unknown or ambiguous name stays as typed."""
 
     def spelled(name: str) -> str:
         with_port = re.fullmatch(r"([^:]+|\[.+\]):\d+", name)

@@ -26,7 +26,7 @@ class Line(Message):
 
 
 def with_brief(wording: say.Wording, *brief: say.Wording | Row, node_names: t.Iterable[tuple[str, str]] = ()) -> str:
-    """Return a line in whose place the screen shows these lines or rows. They share its severity."""
+    """Return a line that results have in full, while the screen shows the `brief` lines or rows with the same severity."""
     text = say.worded(wording)
     line = Line(text)
     line.parts = (text,)
@@ -42,7 +42,7 @@ def detail(wording: say.Wording) -> str:
 
 
 def condensed(lines: t.Sequence[str], *brief: say.Wording | Row) -> list[str]:
-    """Give several lines one brief form. Without lines, nothing is printed."""
+    """Return lines that the screen shows as one brief form, and results in full. Without lines, nothing is printed."""
     return [with_brief(lines[0], *brief), *map(detail, lines[1:])] if lines else []
 
 

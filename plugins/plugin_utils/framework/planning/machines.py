@@ -12,7 +12,7 @@ from .host_info import HostInfo
 
 
 def machine_of(info: HostInfo, *, host: str = "", former_ids: t.Iterable[str] = ()) -> Machine:
-    """Describe the inventory host `host`. A stopped engine reports no host name, so the host's aliases stand for it."""
+    """Describe a host by the IDs, names and addresses that match it to nodes. Aliases replace the host name of a stopped engine."""
     return Machine(
         node_id=info.node_id,
         hostname=info.hostname,

@@ -21,14 +21,14 @@ def describe(host: str, info: HostInfo) -> str:
 
 
 def way_out(host: str, info: HostInfo) -> str:
-    """Say how a host leaves its swarm, and what that costs."""
+    """Tell the operator how to take a host out of the wrong swarm, and what would be lost."""
     if is_alone(info):
         return way_to_dissolve(info.cluster_id, [host])
     return f"If {host} does not belong in swarm {info.cluster_id}, take it out with quorate.swarm.remove_node"
 
 
 def way_to_dissolve(cluster_id: str, hosts: list[str]) -> str:
-    """Say how all hosts of a swarm leave it, and what that costs."""
+    """Tell the operator how to dissolve a swarm on all its hosts, and what would be lost."""
     return (
         f"Leaving swarm {cluster_id} deletes its services, secrets and configs, but no named volume. "
         f"If you need none of them, run 'docker swarm leave --force' on {', '.join(hosts)}"

@@ -113,7 +113,7 @@ class Play:
         return self.for_hosts([host])
 
     def adopt_settings(self, hosts: t.Iterable[str | None], *, must_agree: bool) -> Play:
-        """Return for_hosts(), and make the later steps of these hosts use the same settings.
+        """Return the play with the settings of these hosts' swarm, and make their later steps use the same settings.
 
         Raises Refused if a setting is invalid. If the hosts disagree, it does so only with `must_agree`, and else warns.
         """
@@ -229,7 +229,7 @@ class Play:
         return [host for host in self.groups.get(self.options[group], ()) if host in self.hosts]
 
     def latest(self, group: str) -> dict[str, HostInfo]:
-        """Return the newest result of swarm_info (later, else info) for all inventory hosts in such a group."""
+        """Return the newest swarm_info result of each inventory host in the group that a variable such as swarm_managers_group names."""
         newest = dict(self.infos)
         if self.has_result("later"):
             newest.update(self.host_infos("later"))

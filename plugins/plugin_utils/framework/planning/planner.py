@@ -31,7 +31,7 @@ class Subject:
 
     @classmethod
     def of_managers(cls, info: str) -> Subject:
-        """Return the swarm of the play's managers, by a result of swarm_info. The workers' group may serve several swarms."""
+        """Return the subject that selects the swarm of the play's managers. The workers' group may serve several swarms."""
         return cls(
             lambda play: with_their_swarms(play.infos, play.members("swarm_managers_group") or play.hosts), [info]
         )

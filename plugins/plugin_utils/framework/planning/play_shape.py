@@ -32,7 +32,7 @@ _NEEDING_GROUPS = _JOINING_ROLES | {"bootstrap", "move_manager", "recover_quorum
 
 
 def check_groups(settings: Settings) -> None:
-    """Warn of a host pattern in place of a group, or raise Refused if the role depends on the group's members."""
+    """Warn if a group variable holds a host pattern, or raise Refused if the role depends on the group's members."""
     role = settings.roles[0]
     groups = settings.variables["groups"]
     for default in ("swarm_managers", "swarm_workers"):
@@ -90,7 +90,7 @@ class Attendance:
 
     @classmethod
     def of(cls, settings: Settings) -> Attendance:
-        """Compare the hosts' results of swarm_entry. Outside a role there are none, and every host counts."""
+        """Find the hosts that have dropped out or skip the role, by their results of swarm_entry. Outside a role, every host counts."""
         own = settings.variables.get(ENTRY, {})
         if own.get("role") not in settings.roles:
             return cls()
@@ -106,7 +106,7 @@ class Attendance:
         return () if operation in _WITHOUT_INSPECTION else self.dropped
 
     def check_managers(self, settings: Settings, hosts: t.Sequence[str]) -> str:
-        """Return advice for a failure of the plan for these hosts: the keyword that has left managers out, if any.
+        """Return advice on the managers that the play or a keyword leaves out, for a failed plan; empty if there are none.
 
         Warns of managers that are in the play but skip the role. Raises Refused if the role would stop halfway for that.
         """

@@ -204,7 +204,7 @@ def _duplicate_swarm(infos: HostInfos) -> t.Iterator[tuple[Reason, list[str]]]:
 
 
 def split_reason(infos: HostInfos) -> str:
-    """Return the first of identity_reasons() with its remedy, or an empty string."""
+    """Say which hosts share a node ID, or which swarms a cluster ID, with the remedy. Only the first case; empty without any."""
     return next((f"{reason.message}. {reason.remedy}" for reason, dummy in identity_reasons(infos)), "")
 
 

@@ -142,7 +142,7 @@ def strategy_of(plugin: t.Any) -> str:
 
 
 def nonlinear_strategy(plugin: t.Any) -> str:
-    """Like strategy_of(), but empty if the strategy is linear or derived from it, such as debug."""
+    """Return the name of the play's strategy; empty if it is linear or derived from linear, such as debug."""
     name = strategy_of(plugin)
     if not name:
         return ""
@@ -155,7 +155,7 @@ def nonlinear_strategy(plugin: t.Any) -> str:
 
 
 def keep_default_connection(task: t.Any) -> None:
-    """Make the connection that a looping task was given the `ansible_connection` of each host that has none.
+    """Keep a looping task from passing one item's connection on to hosts that set no `ansible_connection`.
 
     ansible-core 2.22 makes the connection of an item the default of the next (TaskExecutor._run_loop). After an item that
     is delegated to localhost, one for a host without ansible_connection would run on the controller, and report success.
@@ -198,7 +198,7 @@ class ConnectionTimeout(BaseException):
 
 @contextlib.contextmanager
 def connection_time_limit(plugin: t.Any, seconds: int) -> t.Iterator[None]:
-    """Raise ConnectionTimeout after this time, and drop the connection. It uses SIGALRM, as the keyword timeout does."""
+    """Raise ConnectionTimeout and drop the connection if the block takes too long. It uses SIGALRM, as the keyword timeout does."""
 
     def interrupt(*dummy: t.Any) -> None:
         raise ConnectionTimeout

@@ -39,7 +39,7 @@ def backup_password(settings: Settings) -> str:
 
 
 def former_passwords(settings: Settings) -> list[str]:
-    """Return swarm_backup_former_passwords. A single text is one password, whatever it contains. Raises as above."""
+    """Return swarm_backup_former_passwords. A single text is one password. Raises Refused, and AnsibleError for a closed vault."""
     given = _own_or_of_managers(settings, FORMER_PASSWORDS)
     passwords = (parse_password(entry, FORMER_PASSWORDS) for entry in (given if isinstance(given, list) else [given]))
     return [password for password in passwords if password]

@@ -55,7 +55,7 @@ def host_variables(settings: Settings) -> dict[str, t.Mapping[str, t.Any]]:
 
 
 def urls_of(settings: Settings) -> HeartbeatUrls:
-    """Return the URLs that the hosts of the play have."""
+    """Return the heartbeat and failure URLs of the play's hosts, grouped by monitor."""
     variables = settings.variables
     of_hosts = {}
     are_shared = VARIABLE not in settings.extra_vars
@@ -72,7 +72,7 @@ def urls_of(settings: Settings) -> HeartbeatUrls:
 
 
 def _hosts_by_monitor(of_hosts: dict[str, MonitorUrls]) -> dict[MonitorUrls, list[str]]:
-    """Group the hosts. One that has only a part of another's URLs, as a worker may, has that host's monitor."""
+    """Group the hosts by their monitor's URLs. A host with only a part of another's URLs, as a worker may have, joins that host."""
     complete = [urls for urls in of_hosts.values() if urls.heartbeat and urls.failure]
     hosts: dict[MonitorUrls, list[str]] = {}
     for host, own in of_hosts.items():

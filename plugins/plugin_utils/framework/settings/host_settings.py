@@ -27,7 +27,7 @@ _LOOKUPS = frozenset({"lookup", "q", "query"})
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class HostSettings:
-    """What the variables of one host say."""
+    """The values of one host's variables, which of them it sets itself, and which cannot be read."""
 
     values: Json  #: by variable, with the documented type; the default if the value cannot be used
     custom: frozenset[str] = frozenset()  #: the variables that do not have their default

@@ -75,7 +75,7 @@ class HostChoice:
 
     @functools.cached_property
     def _subject(self) -> list[str]:
-        """Return the host that the operation is about, such as restore_host, if there is one."""
+        """Return the host that a variable such as restore_host names, as a list of one; empty if there is none."""
         host = self.settings.get(f"{self.settings.roles[0]}_host")
         return [host] if host in self._groups["all"] else []
 
@@ -102,7 +102,7 @@ class HostChoice:
         return pattern
 
     def _group(self, variable: str, hosts: t.Sequence[str]) -> str:
-        """Choose the group given to the playbook, else the default one if it has hosts, else the one that these hosts name.
+        """Choose the name of the managers' or workers' group: the given one, the default if it has hosts, or the one these hosts name.
 
         If the operation is about one host, such as restore_host, the inventory variables of that host decide.
         """
@@ -140,7 +140,7 @@ class HostChoice:
 
     @functools.cached_property
     def _variables_of(self) -> t.Callable[[str], t.Any]:
-        """Returns a host's variables. Before the first play Ansible has no hostvars, so the inventory is read again."""
+        """A function that returns a host's variables. Before the first play Ansible has no hostvars, so it reads the inventory again."""
         if "hostvars" in self.settings.variables:
             return functools.partial(ansible_internals.raw_host_variables, self.settings.variables)
         inventory = InventoryManager(self.loader, list(self.settings.variables["ansible_inventory_sources"]))

@@ -92,7 +92,7 @@ def removed_names(settings: Settings) -> set[str]:
 
 
 def removed_names_of_hosts(settings: Settings, hosts: t.Iterable[str]) -> set[str]:
-    """Return removed_names() of several hosts of the play."""
+    """Return the removed variables that any of these hosts of the play sets."""
     names = set()
     is_set_for_task = not REMOVED.keys().isdisjoint(settings.variables)
     for host in hosts:
@@ -111,7 +111,7 @@ def _has_value(settings: Settings, name: str) -> bool:
 
 
 def refuse_removed(names: t.Collection[str], attempted: str) -> None:
-    """Raise Refused if there is any name. The error has each with its replacement, and no value."""
+    """Raise Refused if any removed variables are given. The error names each with its replacement, and shows no value."""
     if not names:
         return
     replacements = [f"{name} by {REMOVED[name].new} {REMOVED[name].how}".rstrip() for name in sorted(names)]

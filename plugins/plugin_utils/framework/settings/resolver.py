@@ -145,7 +145,7 @@ class Settings:
         )
 
     def owner_of(self, *names: str) -> t.Self:
-        """Return the settings of the host from which this one borrows one of some secret variables, or else its own."""
+        """Return the settings of the host that lends this host one of these secret variables; else this host's own settings."""
         for name in names:
             if self.task and "host" in self.borrowed.get(name, ()):
                 return self.for_host(self.borrowed[name]["host"])
@@ -202,7 +202,7 @@ class Settings:
         return self._read(name)
 
     def _declared(self, name: str) -> list[str]:
-        """Return what the recovery point of a running restore adds to a list. It is text, and never a template."""
+        """Return the entries that the recovery point of a running restore adds to a list variable. It is text, and never a template."""
         role = next((candidate for candidate in self.roles if candidate in _POINT_RESULTS), "")
         if not role or name not in DECLARATIONS:
             return []
@@ -217,7 +217,7 @@ class Settings:
 
     @property
     def captured(self) -> t.Mapping[str, t.Any]:
-        """The values that hidden_values.py found when the role began. They are rendered already."""
+        """The settings from wrapper roles and the play that were captured when the role began. They are rendered already."""
         entry = self.variables.get(ENTRY, {})
         return dict(entry["settings"]) if entry.get("role") in self.roles else {}
 

@@ -41,7 +41,7 @@ def check_extra_vars(settings: Settings) -> None:
 
 
 def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
-    """Report it if a later -e swarm_data_points drops entries of an earlier one, which Ansible would do silently."""
+    """Return an error message if a later -e swarm_data_points drops entries of an earlier one, which Ansible would do silently."""
     combined: dict[str, t.Any] = {}
     last: dict[str, t.Any] = {}
     for argument in arguments:
@@ -60,7 +60,7 @@ def _replaced_points(arguments: t.Iterable[str]) -> list[str]:
 
 
 def warn_of_misspellings(settings: Settings, names: t.Collection[str]) -> None:
-    """Warn about the misspelt ones among variables from the inventory or the play, and about unknown swarm_data_*."""
+    """Warn about misspelt variables from the inventory or the play, and about unknown swarm_data_* variables."""
     for problem in (*_misspellings(settings, names), *_unknown_data_variables(settings, names)):
         settings.warn(problem)
 

@@ -120,7 +120,7 @@ class SwarmSettings:
 
     @property
     def errors(self) -> dict[str, str]:
-        """Why variables cannot be used.
+        """The error message for each variable that cannot be used, by name.
 
         A host other than the first may lack what a template needs, and then follows the others. That is not safe if its
         value might select data, or ask for encryption.
@@ -150,18 +150,18 @@ class SwarmSettings:
         return clauses
 
     def lent_to_member(self, own: HostSettings) -> Json:
-        """Return what the steps of a host take from its swarm, because the host does not set it."""
+        """Return the variables that a host takes from its swarm's settings, because it does not set them itself."""
         return self._loans(name for name in self._differing(own) if name not in own.stated and name not in PER_HOST)
 
     def lent_to_outsider(self, own: HostSettings) -> Json:
-        """Return what a host of another swarm takes from this one, because Ansible runs tasks with run_once on any host."""
+        """Return the variables that a host of another swarm takes from this one: Ansible runs tasks with run_once on any host."""
         return self._loans((WITH_SECRETS | self._differing(own)) - _OF_MACHINE)
 
     def _differing(self, own: HostSettings) -> set[str]:
         return {name for name, value in self.values.items() if own.values[name] != value}
 
     def _loans(self, names: t.Iterable[str]) -> Json:
-        """Encode some variables as Settings reads them. It is part of a result, so a secret is replaced by the host that has it."""
+        """Encode variables for lending to other hosts. They become part of a result, so a secret is replaced by the host that has it."""
         loans = {}
         for name in sorted(names):
             if name in WITH_SECRETS:
@@ -193,11 +193,11 @@ class PlaySettings:
         return SwarmSettings({host: self.hosts[host] for host in sorted(known, key=self._ranks.__getitem__)}, actor)
 
     def options(self, chosen: SwarmSettings) -> Json:
-        """Return the values under the names that Play.options has."""
+        """Return the chosen settings without the operation's prefix in their names, as Play.options has them."""
         return {name.removeprefix(f"{self.operation}_"): value for name, value in chosen.values.items()}
 
     def find_unshared(self, host: str, swarms: t.Sequence[t.Iterable[str]]) -> str:
-        """Return a variable by which a host belongs to none of some swarms, given by their hosts; else an empty string."""
+        """Name a variable whose value shows that a host belongs to none of these swarms, each given by its hosts; else empty."""
         for name in _OF_ONE_SWARM:
             try:
                 own = self._distinct_values(name, [host])

@@ -28,7 +28,7 @@ def project_directories() -> list[str]:
 
 
 def describe_unread(settings: Settings, names: t.Iterable[str], directories: t.Iterable[str]) -> str:
-    """Say which of these variables keep their default although a directory sets them for the host; empty if none does."""
+    """Return a warning if these directories set variables for the host that the playbook does not get; else an empty string."""
     variables = settings.variables
     sources = map(Path, filter(os.path.exists, variables.get("ansible_inventory_sources") or ()))
     read = {(source if source.is_dir() else source.parent).resolve() for source in sources}

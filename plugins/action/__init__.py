@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ansible runs this file before it loads a plugin of this folder."""
+"""Refuse an unsupported controller before Ansible loads an action plugin of this folder."""
 
 from __future__ import annotations
 

@@ -140,7 +140,7 @@ class ActionModule(PrivateAction):
         return {**answer, "changed": changed, "reencrypted": done.moved, "not_reencrypted": done.left}
 
     def _store_with_shared_password(self, options: Json, entry: Json, settings: Settings, task_vars: t.Any) -> Json:
-        """Store in a repository that has swarm_backup_password. It gets the archive even if it keeps a former one."""
+        """Store the archive in a repository that uses swarm_backup_password, even if the repository keeps a former password."""
         if not backup_password(settings):
             raise missing_password(f"copy {os.path.basename(options['archive'])}")
         outcome: Json = {}

@@ -49,7 +49,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.shar
 
 
 class ActionModule(PrivateAction):
-    """Runs the module, and fetches the file that it has prepared."""
+    """Runs the module, and downloads the archive that the module has prepared to the controller."""
 
     @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
@@ -105,7 +105,7 @@ class ActionModule(PrivateAction):
         return {**result, **answer, **encode(dataclasses.replace(found, path=path, remote_src=stays_on_host))}
 
     def _with_place(self, options: Json, archive: str, task_vars: t.Any) -> Json:
-        """Add where the archives are: in an entry of swarm_copies, or else in swarm_archive_restic or swarm_backup_directory."""
+        """Add the archives' location to the options: an entry of swarm_copies, else swarm_archive_restic or swarm_backup_directory."""
         settings = Settings.of(self, task_vars)
         options = dict(options)
         is_controller = runs_on_controller(self, task_vars)
@@ -137,7 +137,7 @@ def _location_hint(here: str, to: str) -> str:
 
 
 def _with_controller_paths(options: Json, archive: str) -> Json:
-    """Resolve paths as the user's shell would. The module runs in the directory of the playbook, possibly as root."""
+    """Resolve the paths in the options as the user's shell would. The module runs in the playbook's directory, possibly as root."""
     resolved = {**options, "relative_to": parse_path(options.get("relative_to") or ".")}
     if archive.startswith("~"):
         resolved["archive"] = parse_path(archive)

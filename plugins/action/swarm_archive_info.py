@@ -36,7 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.shar
 
 
 class ActionModule(FirstContactAction):
-    """Resolves the entry of swarm_copies on the controller, so that no task argument contains its secrets."""
+    """Lists the archives of a destination. The controller resolves its entry of swarm_copies, so no task argument has its secrets."""
 
     _supports_async = False
 
@@ -67,7 +67,7 @@ class ActionModule(FirstContactAction):
 
 
 def _inspect(archive: StoredArchive, directory: HostDirectory, settings: Settings) -> StoredArchive:
-    """Verify an archive that has a password. Without the right one, it stays unchecked."""
+    """Decrypt and verify a password-protected archive. Without the right password, the archive stays unchecked."""
     with tempfile.TemporaryDirectory(dir=create_temporary_directory("inspection")) as folder:
         plain = Path(folder, plain_name(archive.name))
         try:

@@ -36,7 +36,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.encr
 
 
 class ActionModule(ModuleAction):
-    """Opens only the newest good archive of each swarm, because a password takes seconds for each."""
+    """Adds encrypted archives to the module's result: only down to each swarm's newest good one, as each takes seconds to open."""
 
     def _execute(self, options: Json, task_vars: t.Any) -> Json:
         result = super()._execute(options, task_vars)

@@ -22,7 +22,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access
 
 
 class ActionModule(FirstContactAction):
-    """Gives the module access to its part of swarm_data_repository or a copy, unless the task names a repository."""
+    """Runs a data module with access to its part of swarm_data_repository or a copy, unless the task names a repository."""
 
     _supports_async = False
 

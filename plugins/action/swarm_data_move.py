@@ -27,7 +27,7 @@ _SLOW = 7200
 
 
 class ActionModule(ModuleAction):
-    """Runs the module with a time limit.
+    """Runs one step of swarm_data_move with a time limit.
 
     Services are stopped during most steps, so a host that has lost its power must not block the run.
     """
@@ -93,7 +93,7 @@ def _wait_timeout(options: Json) -> int:
 
 
 def _endpoint(options: Json) -> tuple[str, int]:
-    """Validate an endpoint that a node has reported, because it becomes an argument of ssh."""
+    """Return the validated address and port that a node has reported. They become arguments of ssh."""
     try:
         return str(ipaddress.ip_address(options["address"])), int(options["port"])
     except (KeyError, TypeError, ValueError) as error:

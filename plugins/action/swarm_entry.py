@@ -43,7 +43,7 @@ ARGUMENTS: Json = {"check": {"type": "str", "choices": ["host", "removed_variabl
 
 
 class ActionModule(ActionBase):
-    """Runs without a connection."""
+    """Checks the keywords, groups and variables with which a role was called. Needs no connection."""
 
     _requires_connection = False
 
@@ -88,7 +88,7 @@ class ActionModule(ActionBase):
 
 
 def _refuse_removed_variables(settings: Settings) -> None:
-    """Raise one Refused with the removed variables of all hosts that have entered the role."""
+    """Raise one Refused that names the removed variables which any host of the role still sets."""
     skipped = set(Attendance.of(settings).skipped)
     hosts = [host for host in settings.variables["ansible_play_hosts"] if host not in skipped]
     refuse_removed(removed_names_of_hosts(settings, hosts), f"run the role {settings.roles[0]}")

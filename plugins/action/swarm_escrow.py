@@ -32,7 +32,7 @@ ARGUMENTS: dict[str, t.Any] = {
 
 
 class ActionModule(ActionBase):
-    """Runs on the controller, without a connection to the host of the task."""
+    """Adds, retires and lists the unlock keys of the escrow, on the controller and without a connection."""
 
     _requires_connection = False
 
@@ -61,7 +61,7 @@ class ActionModule(ActionBase):
         return encode(EscrowResult(changed=changed, entries=shown))
 
     def _change(self, escrow: Escrow | None, args: dict[str, t.Any]) -> bool:
-        """Put the keys into the escrow, and retire others. Returns: whether that changed anything."""
+        """Put the task's keys into the escrow, and retire those in `retire`. Return whether the escrow changed."""
         if not args["keys"] and not args["retire"] and not args.get("entries"):
             return False
         if escrow is None:

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime im
 
 
 class ActionModule(ActionBase):
-    """Runs without a connection."""
+    """Refuses a task file that notifies an unknown handler, or ends the play with meta. Needs no connection."""
 
     _requires_connection = False
 

@@ -40,7 +40,7 @@ _LINES = {
 
 
 class ActionModule(ActionBase):
-    """Runs without a connection. It warns instead of failing, so that a monitor cannot change the outcome of a run."""
+    """Sends a role's outcome to its monitors from the controller. It only warns, so that a monitor cannot change a run's outcome."""
 
     _requires_connection = False
 
@@ -84,7 +84,7 @@ class ActionModule(ActionBase):
 
 
 def _is_main_backup(operation: str, settings: Settings, hosts: t.Iterable[str]) -> bool:
-    """Whether the operation is the one that protects these hosts: backup_data if they have a data repository."""
+    """Whether the operation is the main backup of these hosts: backup_data if they have a data repository, else backup."""
     if operation == "backup":
         return not any(has_data_repository(settings.for_host(host)) for host in hosts)
     return operation == "backup_data"

@@ -19,7 +19,7 @@ class ActionModule(ModuleAction):
     """Runs a module of this collection."""
 
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
-        """Add the controller's time to a reading of the host's clock, so that the two can be compared."""
+        """Run the module, and add the controller's time to a reading of the host's clock, so that the two can be compared."""
         before = time.time()
         result = super().run(tmp, task_vars)
         if isinstance(result.get("clock"), dict):

@@ -82,7 +82,7 @@ OPERATIONS = "ansible_collections.quorate.swarm.plugins.plugin_utils.operations"
 
 
 class ActionModule(ActionBase):
-    """Runs once for all hosts of a play, and without a connection."""
+    """Runs a phase of an operation's planner and prints the plan, once for all hosts of a play and without a connection."""
 
     _requires_connection = False
 
@@ -230,7 +230,7 @@ class ActionModule(ActionBase):
 
 
 def _is_step(operation: str, roles: t.Collection[str]) -> bool:
-    """Whether the role of another operation is running. The role report only borrows the settings of health."""
+    """Whether the operation runs as a step of another operation's role. The role report only borrows the settings of health."""
     return operation != "report" and any(role not in (operation, SHARED_ROLE) for role in roles)
 
 

@@ -24,7 +24,7 @@ ARGUMENTS: Json = {
 
 
 class ActionModule(ActionBase):
-    """Runs without a connection. It prints its findings, because the format of results depends on the callback."""
+    """Checks a role's settings without a connection. It prints the findings, because the format of results depends on the callback."""
 
     _requires_connection = False
 

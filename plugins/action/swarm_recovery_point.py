@@ -86,7 +86,7 @@ ARGUMENTS: Json = {
 
 
 class ActionModule(ActionBase):
-    """Uses the values of swarm_data_repository and swarm_data_copies of the task's host."""
+    """Runs one step, such as store, read or remove, on the swarm_data_repository and swarm_data_copies of the task's host."""
 
     _requires_connection = False
 
@@ -171,7 +171,7 @@ def _repository_for(step: str, settings: Settings) -> Repository:
 
 
 def _needs_all_points(step: str, settings: Settings) -> bool:
-    """Whether a step would choose older data, or drop verification results, if it overlooked a point."""
+    """Whether a step must read every recovery point. Overlooking one would choose older data, or drop verification results."""
     is_choice = step in ("read", "read_each") and not is_id(settings.get("swarm_recovery_point") or "latest")
     return is_choice or step == "record"
 
@@ -197,7 +197,7 @@ def _record(
 
 
 def _write(catalog: Catalog, args: Json, settings: Settings, *, check_mode: bool) -> object:
-    """Run the step `store` or `copy`."""
+    """Store a new recovery point (step `store`), or copy it to the secondary repositories (step `copy`)."""
     point = decode(Point, args["manifest"], "manifest")
     sheet_of = functools.partial(recovery_sheet, args["sheet"], settings)
     takes_all = boolean(settings.get("swarm_prune_all_series"))

@@ -35,7 +35,7 @@ ARGUMENTS: Json = {
 
 
 class ActionModule(ActionBase):
-    """Uses the repository settings of the task's host."""
+    """Lists the recovery points in the repositories that the task's host has configured."""
 
     _requires_connection = False
 
@@ -65,7 +65,7 @@ class ActionModule(ActionBase):
 
 
 def _all_repositories(settings: Settings) -> list[tuple[str, str, Repository | SwarmError]]:
-    """Return every configured repository, after its label and the value of swarm_data_use_copy that selects it.
+    """Return the label, the value for swarm_data_use_copy, and the repository or its error, for each configured repository.
 
     An invalid repository, such as one without its password file, does not hide the others.
     """

@@ -17,7 +17,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.r
 
 
 class ActionModule(PrivateAction, normal.ActionModule):
-    """Runs the module a second time if it asks for restic, because only the module knows the host's architecture."""
+    """Runs the module, and again with a restic binary if it asks for one. Only the module knows the host's architecture."""
 
     @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:

@@ -40,7 +40,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access
 
 
 class ActionModule(PrivateAction):
-    """Keeps the commands' output out of the result and the log, because Ansible's errors quote inventory files."""
+    """Runs a schedule's trial. Its raw output stays out of the result and the log, because Ansible's errors quote inventory files."""
 
     @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
@@ -74,7 +74,7 @@ class ActionModule(PrivateAction):
         return {"lines": [], "playbook": playbook, "has_data_repository": False}
 
     def _try(self, requested: ScheduleTrial, task_vars: t.Any) -> Json:
-        """Run the trial. Without a playbook, that of backup shows whether the scheduled run has a data repository."""
+        """Run and judge the trial. Without a playbook, a trial of backup first shows whether the scheduled run has a data repository."""
         trial = dataclasses.replace(requested, playbook=requested.playbook or BACKUP)
         settings = Settings.of(self, task_vars, role=trial.role)
         refuse_removed(removed_names(settings).intersection(settings.extra_vars), f"schedule {trial.playbook}")

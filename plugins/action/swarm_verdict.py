@@ -14,7 +14,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.dig
 
 
 class ActionModule(ActionBase):
-    """Runs once for all hosts of a play, and without a connection."""
+    """Prints the playbook's verdict, unless the summary callback does. Runs once for all hosts, without a connection."""
 
     _requires_connection = False
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Back up one manager of every swarm."""
+"""Plan and report the backup of one manager of every swarm."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def _choices(play: Play) -> list[ManagerChoice]:
 
 
 def _of_archive(play: Play, swarm: Swarm) -> Play:
-    """Return the play with the settings that the steps of a swarm's selected manager have."""
+    """Return the play with the settings of the manager that is selected for a swarm's backup."""
     return play.for_hosts(swarm.infos, actor=swarm.host)
 
 
@@ -139,7 +139,7 @@ def _announcement(choice: ManagerChoice) -> str:
 
 @PLANNER.phase(required=["__backup_info", "__backup_made"])
 def sheets(play: Play) -> Plan:
-    """Give each archived manager the facts for the recovery sheet of its swarm."""
+    """Collect the facts for each swarm's recovery sheet, by archived manager."""
     decided = Plan()
     for swarm in (choice.swarm for choice in _choices(play)):
         made = play.outcome("made", BackupResult, swarm.host or "").value
@@ -149,7 +149,7 @@ def sheets(play: Play) -> Plan:
 
 
 def expected_applications(play: Play) -> Expected:
-    """Check the applications only in the swarms in which an engine was stopped."""
+    """Select the swarms for the application check: those in which a cold backup has stopped an engine."""
     planned = play.required("plan", BackupPlan)
     return Expected(swarms=[planned.steps[host] for host, method in planned.methods.items() if method == "cold"])
 
@@ -218,7 +218,7 @@ def _restore_needs(plays: t.Mapping[str, Play], backups: t.Mapping[str, BackupRe
 
 
 def _checked_applications(play: Play, choices: t.Sequence[ManagerChoice]) -> ApplicationsPlan:
-    """Return the check of the applications. Without a cold backup, a registered one is that of an earlier role."""
+    """Return the result of the application check. Without a cold backup, a registered one is that of an earlier role."""
     is_cold = any(choice.method == "cold" for choice in choices)
     checked = play.outcome("applications", ApplicationsPlan).value if is_cold else None
     return checked or ApplicationsPlan()
@@ -234,7 +234,7 @@ def _without_named_swarm(play: Play) -> list[str]:
 def _add_failures(
     result: BackupReport, play: Play, choices: t.Sequence[ManagerChoice], checked: ApplicationsPlan
 ) -> None:
-    """Add the failures of backup_hosts and of the applications, and name the hosts of the swarms that have none."""
+    """Add the failures of backup_hosts and of the application check to the report, and set its `good_hosts`."""
     hosts = list(_managers(play)) or play.hosts  # a swarm that backup_cluster_id leaves out names none
     named = dict.fromkeys(name for host in hosts for name in play.for_host(host).options_for(BackupOptions).hosts)
     unusable = list(_unusable_named_hosts(list(named), play.infos, [choice.swarm for choice in choices]))
@@ -254,7 +254,7 @@ def _other_series(
 
 
 def _outcomes(play: Play) -> dict[str, Outcome[BackupResult]]:
-    """Return the outcome on each selected manager. A failed handover replaces it, because that is the root cause."""
+    """Return the backup's outcome on each selected manager. A failed handover replaces that outcome, as the root cause."""
     outcomes = dict(play.outcomes("made", BackupResult))
     for handover in play.outcome("handed_over", object).items:
         if handover.cause:

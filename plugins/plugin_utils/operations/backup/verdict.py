@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write the last lines of a backup of the swarm state."""
+"""Word the verdict with which a backup of the swarm state ends."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def backup_verdict(
 
 
 def _effects(choice: ManagerChoice, backup: BackupResult, services: str) -> str:
-    """Say what the backup has stopped."""
+    """Say how long the backup stopped Docker and the services, or that it stopped nothing."""
     if choice.method == "hot":
         return "Docker was not stopped" + (say.text(t", because {choice.reason}.") if choice.reason else ".")
     outages = "".join(f", and {outage.name} for {outage.seconds} s" for outage in backup.interrupted or ())
@@ -65,7 +65,7 @@ def _effects(choice: ManagerChoice, backup: BackupResult, services: str) -> str:
 
 
 def _unstored_volumes(play: Play, choice: ManagerChoice) -> t.Iterator[str]:
-    """Count the services with local data, which an archive lacks."""
+    """Yield a line that counts the services whose volumes the archive lacks, if there are any."""
     workloads = workloads_of(play, choice.swarm.view, choice.swarm.infos.values())
     specs = (service["Spec"] for service in workloads.services)
     if count := sum(bool(local_data(spec, workloads.policy)) for spec in specs):

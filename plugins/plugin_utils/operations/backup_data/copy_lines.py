@@ -50,7 +50,7 @@ def image_plan_lines(point: NewPoint) -> t.Iterator[str]:
 
 
 def copy_lines(point: Point, is_unpaused: t.Callable[[Copy], bool]) -> list[str]:
-    """Return a line for each copy. One with a remark, such as SUSPECT, always has its own row in the brief report."""
+    """Return a report line for each copy of a point. A copy with a remark, such as SUSPECT, always has its own row in the brief report."""
     lines = []
     by_node = collections.defaultdict(list)
     for copy in point.copies:

@@ -15,7 +15,7 @@ from ...stores.points.sources.selection import DataSelection
 def with_coverage(
     ledger: Ledger, earlier: Ledger, selection: DataSelection, comparison: LedgerComparison, now: str, days: int
 ) -> Ledger:
-    """Add the coverage of each entry to the ledger of the point `now`.
+    """Record in the ledger of the point `now` whether the data of each entry is still mounted, and still selected.
 
     A backup with other variables may be a single, narrow one. It proves nothing, so the data gets `days` to return.
     """

@@ -29,7 +29,7 @@ def empty_backup_notes(selection: DataSelection, point: Point) -> t.Iterator[str
 
 
 def _services_without_files(selection: DataSelection, point: Point) -> dict[str, str]:
-    """Describe the running services with an empty copy, and no other data."""
+    """Return a warning for each running service whose copies have no files and that has no other data, by name."""
     empty = {(copy.node_id, copy.data) for copy in point.copies if copy.files == 0 and not copy.excludes}
     empty_mounts = collections.defaultdict(set)
     may_have_files = set()
@@ -52,7 +52,7 @@ def _services_without_files(selection: DataSelection, point: Point) -> dict[str,
 
 
 def _providers_without_storage(selection: DataSelection, point: Point) -> dict[str, str]:
-    """Describe the services that provide images from an unknown place: they may be proxies, or use object storage."""
+    """Return a warning for each registry service that has no volume to back up. It may be a proxy, or use object storage."""
     clients = collections.defaultdict(list)
     for name in point.image_origins:
         if provider := image_outlook(point, name).provider:

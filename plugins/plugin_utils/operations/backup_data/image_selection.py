@@ -62,7 +62,7 @@ class _ImageUse:
 
 
 def wanted_images(selection: DataSelection, selectors: t.Sequence[Selector]) -> WantedImages:
-    """Choose the images that are selected, that make dumps, or that no registry is known to have. `image: false` wins.
+    """Choose the images to save: those that are selected, make dumps, or are in no known registry. `image: false` wins.
 
     A dump needs only the version that makes it. The others are saved in every version that a node has.
     """
@@ -112,7 +112,7 @@ def _architecture(selection: DataSelection, node_id: str) -> str:
 
 
 def _image_for(uses: t.Sequence[_ImageUse], selection: DataSelection, selected: t.Container[str]) -> SavedImage:
-    """Merge the uses of one image. An optional one is preferably read from a node that uploads data anyway."""
+    """Merge the uses of one image into the image to save. An optional image is preferably read from a node that uploads data anyway."""
     references = {use.service.name: ImageReference.parse(use.service.facts.image) for use in uses}
     required = dict.fromkeys(use.node_id for use in uses if not use.is_optional)
     optional = sorted(

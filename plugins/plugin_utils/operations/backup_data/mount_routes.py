@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the mounts without a copy of their own whose paths a restore recreates. Pure."""
+"""Choose the mounts that have no copy, but whose directories or links a restore recreates. Pure."""
 
 from __future__ import annotations
 

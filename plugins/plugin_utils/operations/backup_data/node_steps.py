@@ -66,7 +66,7 @@ class NodeBackupStep:
 
 
 class Room:
-    """The space that the nodes of a swarm may use for data that the user has not named."""
+    """The space in the repository that the nodes of a swarm may use for new data that the user has not named."""
 
     def __init__(self, point: NewPoint) -> None:
         self._point = point

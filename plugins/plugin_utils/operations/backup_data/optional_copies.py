@@ -41,7 +41,7 @@ def optional_copies(selection: DataSelection, results: t.Mapping[str, DataBackup
 def with_optional(
     point: Point, copies: t.Sequence[Copy], earlier: Ledger, selection: DataSelection, days: int
 ) -> Point:
-    """Add these copies to a point. Its ledger refers for `days` to the older ones that it could not renew."""
+    """Add the copies of read-only bind mounts to a point. Its ledger refers for `days` to older copies that were not renewed."""
     point = dataclasses.replace(point, copies=[*point.copies, *copies])
     renewed = {(copy.node_id, copy.source) for copy in point.copies}
     paths = [

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Back up the data of every swarm, together with a raft archive, as one recovery point for each."""
+"""Plan and report the backup of every swarm's data and raft archive, as one recovery point for each swarm."""
 
 from __future__ import annotations
 
@@ -96,7 +96,7 @@ def _opened_points(play: Play) -> list[NewPoint]:
 
 @PLANNER.phase(required=["__backup_data_info"], compared=["repository"])
 def plan(play: Play) -> BackupDataPlan:
-    """Decide what each node stores."""
+    """Choose the manager to archive in each swarm, and the nodes that upload data. Raises Refused if nothing is selected."""
     run = this_run("backup_data", play.infos)
     points, problems = _new_points(play, run, play.now)
     if not points:

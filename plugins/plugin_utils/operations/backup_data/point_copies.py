@@ -51,7 +51,7 @@ def report_copies(cluster_id: str, outcome: Outcome[CopiedPoints], summary: Plan
 
 
 def _lines(copy: CopyOutcome, *, check: bool) -> t.Iterator[tuple[str, bool]]:
-    """Yield each line on a secondary repository, and whether the verdict says the same."""
+    """Yield each report line about a secondary repository, and whether the verdict repeats that line."""
     if copy.is_created:
         created = "Created a new repository. If you expected earlier points, check its path or address"
         yield "Would be created" if check else created, False

@@ -16,7 +16,7 @@ from ...stores.points.sources.services import Service
 
 
 def registries_that_lose_images(selection: DataSelection) -> set[str]:
-    """Return the names of the services that are known to be registries, and to return empty."""
+    """Return the names of the registry services that would have no images after a restore."""
     names = {service.name for service, dummy in unmounted_image_stores(selection)}
     for name, service in selection.swarm.services.items():
         if service.facts.registry_directory and not has_lasting_storage(selection, service):
@@ -39,7 +39,7 @@ def unmounted_image_stores(selection: DataSelection) -> t.Iterator[tuple[Service
 
 
 def has_lasting_storage(selection: DataSelection, service: Service) -> bool:
-    """Whether a service has a mount for images that is backed up, is shared, or else is a gap of that service."""
+    """Whether a registry has a mount for images that is not disposable: it is backed up, shared, or reported as a gap."""
     copied = {use.target for item in selection.wanted for use in item.uses if use.service == service.name}
     policy = storage.Policy(disposable=selection.swarm.workloads.policy.disposable)
     for mount in _image_mounts(service):

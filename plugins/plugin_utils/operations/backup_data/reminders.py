@@ -33,7 +33,7 @@ class Reminder:
 
 
 def reminders_of(play: Play, new: NewPoint) -> list[Reminder]:
-    """Return the reminders that are known before the point is stored."""
+    """Return the reminders of the unlock key and the password that a restore needs. They are known before the point is stored."""
     if play.check:
         return []
     opened = _opened_repository(play, new)
@@ -71,7 +71,7 @@ def report_reminders(play: Play, new: NewPoint, summary: Plan) -> None:
 
 
 def _copy_reminders(outcome: Outcome[CopiedPoints], *, is_routine: bool) -> t.Iterator[Reminder]:
-    """Yield the reminders for each secondary repository. They are known if it lacked only the new point."""
+    """Yield each secondary repository's reminders of its sheet and password. They count as known if it lacked only the new point."""
     for copy in outcome.value.copies if outcome.value else ():
         is_known = is_routine and not copy.is_created and len(copy.copied) == 1
         if copy.sheet_line:

@@ -258,7 +258,7 @@ def _amounts(size: int, results: t.Collection[DataBackupResult]) -> str:
 
 
 def unmatched_entries(points: t.Sequence[NewPoint]) -> list[str]:
-    """Return the entries of the inventory that name nothing in any of the swarms that have them."""
+    """Describe the entries of swarm_data_select, swarm_data_images and swarm_data_services that match nothing in any swarm."""
     matches: dict[str, bool] = collections.defaultdict(bool)
     for point in points:
         shared = point.shared

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derive from a swarm what its services need, whether or not the backup stores it. Pure."""
+"""Derive the data and host paths that a swarm's services need, whether or not the backup stores them. Pure."""
 
 from __future__ import annotations
 
@@ -117,7 +117,7 @@ def _add_mount(
 
 
 def _shows_host(selection: DataSelection, item: DataItem) -> bool:
-    """Whether a path is a part of the operating system, or has only mount points and no service writes to it."""
+    """Whether a mount only shows the host: its path belongs to the operating system, or has only mount points and no writer."""
     facts = selection.swarm.facts.get(item.node.id)
     has_mount_points = facts is not None and facts.read_only_paths.get(item.data.source) == SPANS_FILE_SYSTEMS
     return belongs_to_system(selection.swarm, item) or (has_mount_points and not item.writers)
@@ -137,7 +137,7 @@ def _stored_parts(selection: DataSelection, parent: DataItem) -> list[DataItem]:
 
 
 def _is_external(selection: DataSelection, service: Service, mount: Json, item: DataItem) -> bool:
-    """Whether the data is found or declared to be outside its node."""
+    """Whether the data of a mount is on network or shared storage, as detected or declared."""
     workloads = selection.swarm.workloads
     writable = {**mount, "Source": item.data.source, "ReadOnly": False}
     spec = {"Name": service.name, "TaskTemplate": {"ContainerSpec": {"Mounts": [writable]}}}
@@ -146,7 +146,7 @@ def _is_external(selection: DataSelection, service: Service, mount: Json, item: 
 
 
 def _explained(selection: DataSelection, item: DataItem, reason: str, *, is_disposable: bool) -> tuple[str, str]:
-    """Return the reason for leaving an item out, and the setting that includes it."""
+    """Return why an item is not backed up, and the remedy."""
     if not reason:
         return "", ""
     if item.obstacle:

@@ -24,7 +24,7 @@ from ...stores.points.sources.swarm_data import DataItem
 
 
 class Suspects:
-    """Marks the copies that the state of the swarm shows to be suspect."""
+    """Marks the copies of a new point that may be bad, judging by the state of their services and tasks."""
 
     def __init__(self, selection: DataSelection, comparison: LedgerComparison, before: Review) -> None:
         self._services = selection.swarm.services
@@ -140,7 +140,7 @@ def suspect_warnings(point: Point) -> t.Iterator[str]:
 
 
 def _loss_warning(point: Point, copy: Copy, baseline: CopyBaseline, group: t.Sequence[Copy]) -> t.Iterator[str]:
-    """Announce the copy that this backup has begun to keep, unless the user has removed its point."""
+    """Warn that an older copy is now kept because data may be lost or damaged, unless the user has removed its point."""
     added = [kept for kept in baseline.losses if kept.since == point.id]
     if not added:
         return

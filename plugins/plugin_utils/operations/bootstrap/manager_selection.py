@@ -62,7 +62,7 @@ def _manager_address(play: Play, host: str) -> tuple[str, str]:
 
 
 def _choose(play: Play, eligible: t.Sequence[str], count: int) -> tuple[list[str], str]:
-    """Return the managers, and the reason if their number differs from the requested one.
+    """Choose the managers, and return them with the reason if their number differs from the requested number.
 
     The managers group comes first, then workers that were already promoted, then workers from the zones with the fewest managers.
     """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create a swarm from the hosts of an inventory, or add the missing hosts to their swarm."""
+"""Plan and report the creation of a swarm from the hosts of an inventory, or the joins of its missing hosts."""
 
 from __future__ import annotations
 
@@ -117,7 +117,7 @@ def plan(play: Play) -> BootstrapPlan:
 
 @PLANNER.phase(required=["__bootstrap_plan", "__swarm_now"])
 def finish(play: Play) -> FinishPlan:
-    """Set the roles, labels and availability that differ from the inventory."""
+    """Plan to set the roles, labels and availability that differ from the inventory."""
     planned = play.required("plan", BootstrapPlan)
     infos = play.host_infos("now")
     updates = _node_updates(infos[planned.first.host], infos, planned.wanted)
@@ -160,7 +160,7 @@ def report(play: Play) -> Plan:
 
 
 def _outcome(play: Play, planned: BootstrapPlan, members: list[str], end: HostInfo, *, has_failed: bool) -> list[str]:
-    """Return the sentences of the verdict."""
+    """Return the sentences of the verdict: whether a swarm was created, which hosts joined, and which nodes were changed."""
     sentences = [f"A new swarm was created on {planned.first.host}."] if planned.is_new else []
     for role, steps in planned.joining.items():
         if joined := [host for host in steps if host in members]:
@@ -215,7 +215,7 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
 
 
 def _limit_problems(play: Play) -> t.Iterator[str]:
-    """Check whether --limit excludes a manager.
+    """Yield a problem if --limit excludes a manager.
 
     A manager outside the run may already have a swarm, so none may be created without it.
     """
@@ -257,7 +257,7 @@ def _desired_node(host: str, variables: HostVariables, zone_label: str, *, is_ma
 
 
 def _node_updates(view: HostInfo, infos: HostInfos, wanted: t.Mapping[str, DesiredNode]) -> list[NodeUpdate]:
-    """Return the settings of listed nodes that differ from the inventory."""
+    """Return an update for each node whose role, availability or labels differ from the inventory."""
     nodes = {node.id: node for node in view.nodes}
     updates = []
     for host, desired in wanted.items():

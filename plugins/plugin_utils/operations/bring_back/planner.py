@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recreate objects that were removed from a swarm."""
+"""Plan and report the recreation of services, networks, secrets and configs that were removed from a swarm."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def plan(play: Play) -> RecreationPlan:
 
 @PLANNER.phase(required=["__swarm_info"])
 def choose(play: Play) -> RecreationPlan:
-    """Choose the manager. This is the same as plan(), because the choice does not depend on the archive."""
+    """Choose the manager that creates the objects. Same as plan(), because the choice does not depend on the archive."""
     return plan(play)
 
 

@@ -103,7 +103,7 @@ def _obstacle(service: DataService, occupied: t.Mapping[int, str], wanted: t.Map
 
 
 def send_back_report(play: Play) -> Plan:
-    """Report the results `send_back` and `sent_back`."""
+    """Report the services that were sent back to their data, and the refusals, from the results `send_back` and `sent_back`."""
     plan = play.outcome("send_back", SendBackPlan).value
     sent = play.outcome("sent_back", SendBackResult)
     if plan is None:

@@ -18,7 +18,7 @@ from ...swarm.recovery.phases import EarlyStart, JoinsPlan, ManagersPlan
 
 
 def add_first_workers(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
-    """Let the new workers join before the managers. They join in parallel, and need neither a wait nor a second manager."""
+    """Plan to join the new workers before the managers. They join in parallel, and need neither a wait nor a second manager."""
     infos = play.everybody()
     candidates = JoinsPlan(through=plan.through)
     add_joins(candidates, play, "worker", view)
@@ -38,7 +38,7 @@ def add_first_workers(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
 def plan_early_start(
     play: Play, view: HostInfo, joins: t.Mapping[str, JoinStep], *, with_manager: bool
 ) -> EarlyStart | None:
-    """Plan to start the services whose data is on the hosts of these joins or, `with_manager`, on the host of the view."""
+    """Plan to start the parked services whose data is on the joining hosts or, `with_manager`, on the host of the view."""
     awaited = _nodes_with_stopped_data(view)
     with_data = [host for host, step in joins.items() if not awaited.isdisjoint(step.replaces)]
     if play.check or not (with_data or (with_manager and view.node_id in awaited)):
@@ -50,7 +50,7 @@ def plan_early_start(
 
 
 def _nodes_with_stopped_data(view: HostInfo) -> set[str]:
-    """Return the IDs of the nodes for which a parked service waits that may start early."""
+    """Return the IDs of the nodes that have the data of a parked service which may start early."""
     workloads = view.facts.workloads
     if workloads is None:
         return set()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rejoin the managers and workers of an inventory: the phases of roles/swarm/tasks/bring_nodes_back.yml.
+"""Plan and report the return of an inventory's managers and workers: the phases of roles/swarm/tasks/bring_nodes_back.yml.
 
 `restore` and `recover_quorum` end with them as well.
 """
@@ -59,7 +59,7 @@ _REGISTRATION_TIMEOUT = 20
 
 @PLANNER.phase(required=["__swarm_info"])
 def wake(play: Play) -> WakePlan:
-    """Start stopped engines, unlock locked managers, and wait for managers to reconnect."""
+    """Plan to start stopped engines, to unlock locked managers, and to wait for managers to reconnect."""
     options = play.options_for(BringNodesBackOptions)
     infos = play.everybody()
     swarm = _target_swarm(play, with_quorum=False)
@@ -110,7 +110,7 @@ def _reconnecting(infos: HostInfos, node_ids: t.Container[str]) -> str:
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_later"])
 def managers(play: Play) -> ManagersPlan:
-    """Join the new workers, then the missing managers one at a time, and remove the node entries of lost ones.
+    """Plan to join the new workers, then the missing managers one at a time, and to remove the node entries of lost managers.
 
     A member of the quorum is left alone, reachable or not, because removing it costs a vote. So are hosts of other swarms
     and ready workers.
@@ -130,7 +130,7 @@ def managers(play: Play) -> ManagersPlan:
 
 
 def _add_removals(plan: ManagersPlan, play: Play, view: HostInfo) -> None:
-    """Remove the entries of dropped managers that no host replaces, unless a service or a later join needs them."""
+    """Plan to remove the entries of dropped managers that no host replaces, unless a service or a later join needs them."""
     replaced = {node_id for step in (*plan.joining.values(), *plan.first_workers.values()) for node_id in step.replaces}
     workloads = workloads_of(play, view, play.everybody().values())
     may_join_later = not play.options_for(BringNodesBackOptions).join or any(
@@ -170,7 +170,7 @@ def _is_constrained_to(workloads: Workloads, node: Node) -> bool:
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_later", "__swarm_managers"], optional=["__swarm_joined"])
 def wait(play: Play) -> WaitPlan:
-    """Plan the wait for the surviving nodes. Services whose nodes have joined start before it."""
+    """Plan the wait for the surviving nodes to reconnect. Services whose nodes have joined start before that wait."""
     plan = _plan_wait(play)
     joined = play.required("managers", ManagersPlan)
     if plan.awaited:
@@ -211,7 +211,7 @@ def _plan_wait(play: Play) -> WaitPlan:
 
 
 def _addresses_after_joins(play: Play, view: HostInfo) -> set[str]:
-    """Return the IP addresses at which managers run once those of this run have joined."""
+    """Return the IP addresses of all managers, including the managers that this run has joined."""
     joined = play.outcomes("joined", MemberResult)
     new = (joined[host].value for host in play.latest("swarm_managers_group") if host in joined)
     return {*manager_addresses(view), *(result.address for result in new if result and result.address)}
@@ -236,7 +236,7 @@ def _add_reconnect(plan: WaitPlan, play: Play, host: str, view: HostInfo) -> boo
 
 
 def _reconnect_timeout(play: Play, *, has_workers: bool) -> int:
-    """Return the seconds to wait. swarm_wait_timeout replaces only the defaults."""
+    """Return the seconds to wait for the surviving nodes to reconnect. swarm_wait_timeout replaces only the defaults."""
     if not has_workers:
         return play.shared.swarm_wait_timeout or _REGISTRATION_TIMEOUT
     seconds = play.options_for(BringNodesBackOptions).worker_timeout
@@ -250,7 +250,7 @@ def _reconnect_timeout(play: Play, *, has_workers: bool) -> int:
     optional=["__swarm_reconnected"],
 )
 def workers(play: Play) -> WorkersPlan:
-    """Rejoin the workers that have not reconnected."""
+    """Plan to rejoin the workers that have not reconnected."""
     earlier = play.required("managers", ManagersPlan)
     through = earlier.through
     after_wait = play.host_infos("back").get(through.host, HostInfo())
@@ -271,7 +271,7 @@ def workers(play: Play) -> WorkersPlan:
 
 
 def _failed_reconnects(play: Play) -> dict[str, str]:
-    """Return why each worker that had to be pointed at the managers was not."""
+    """Return, by host, why the restart that gives a worker the managers' addresses was refused or has failed."""
     waited = play.outcome("wait", WaitPlan).value
     restarts = play.outcome("reconnected", object).items
     return {
@@ -281,7 +281,7 @@ def _failed_reconnects(play: Play) -> dict[str, str]:
 
 
 def _add_step_down(plan: WorkersPlan, play: Play, nodes: t.Sequence[Node]) -> None:
-    """Change the leader if it lists a reachable manager as down.
+    """Plan to make the leader step down if it lists a reachable manager as down.
 
     A node that registers just as the quorum returns stays down until then (docs/development/swarm_behaviour.md, Loss of the quorum).
     """
@@ -305,7 +305,7 @@ def gossip(play: Play) -> GossipPlan:
     required=["__bring_nodes_back_info", "__swarm_parked", "__swarm_peers"], ignored=["__swarm_joined", "__swarm_later"]
 )
 def preview(play: Play) -> ReturnPreview:
-    """List the changes that the phases above would plan if no node came back by itself."""
+    """List the starts, joins and releases that the run would plan if no node came back by itself."""
     starts = wake(play)
     changes = []
     if starts.start or starts.unlock:
@@ -374,7 +374,7 @@ def report(play: Play) -> Plan:
 
 
 def expected_applications(play: Play) -> Expected:
-    """Require the nodes to be gossip peers, even those that were not before the run."""
+    """Expect the nodes to be gossip peers, even if they were not before, and the named or moved services to work."""
     cluster_id = play.required("managers", ManagersPlan).through.cluster_id
     named = parse_list(play.options_for(BringNodesBackOptions).send_back, names=True)
     services = [*named, *moved_in_outage(play)]
@@ -391,7 +391,7 @@ def _seen_from_play(play: Play, swarm: Swarm) -> Swarm:
 
 
 def _target_swarm(play: Play, *, with_quorum: bool = True) -> Swarm:
-    """Return the swarm that hosts come back to. Raises Refused when that is not certain."""
+    """Return the swarm that the hosts come back to. Raises Refused if there is none, or more than one."""
     attempted = "bring nodes back"
     wanted = play.options_for(BringNodesBackOptions).host
     if play.delegates:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copy an existing archive to the destinations in swarm_copies, for example after one of them was down."""
+"""Plan and report the copies of an existing archive to the destinations in swarm_copies, for example after one was down."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class CopyReport(Plan):
 
 @PLANNER.phase(required=["__copy_archive_info"])
 def plan(play: Play) -> CopyPlan:
-    """Select the archive of each host."""
+    """Select the archive that each host copies, and its destinations."""
     result = CopyPlan()
     for host in play.hosts:
         result.copies[host] = protected_copy_plan(play.adopt_settings([host], must_agree=False), host)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drain the managers of swarms, so that they run no tasks."""
+"""Plan and report the drain of each swarm's managers, so that they run no tasks."""
 
 from __future__ import annotations
 
@@ -115,7 +115,7 @@ def move_request(play: Play) -> MoveRequest:
 
 @PLANNER.phase(required=["__drain_managers_info", "__swarm_moves"])
 def before_move(play: Play) -> Plan:
-    """Check the drain first, so that no data is moved for a drain that would be refused."""
+    """Check the drain before any data is moved, so that none is moved for a drain that would be refused."""
     moves = play.required("moves", MovePlan)
     result = Plan()
     for swarm, targets in _selected(play) if moves.moves else ():
@@ -168,7 +168,7 @@ def _selected(play: Play) -> list[tuple[swarms.Swarm, list[Node]]]:
 
 
 def _left_out(play: Play) -> list[str]:
-    """Name the swarms without a quorum, and the managers of unknown swarms, unless the user has named other nodes."""
+    """Return an error for each swarm without a quorum and each manager of an unknown swarm, unless the user has named other nodes."""
     found = swarms.swarms_of(play.infos)
     reasons = []
     for swarm in found:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the listings of archives, and select from those of one swarm."""
+"""Read the hosts' listings of archives, and select a swarm's valid, newest or future-dated archives."""
 
 from __future__ import annotations
 

@@ -145,7 +145,7 @@ def _idle_services(context: Context) -> dict[str, str]:
 
 
 def with_findings(play: Play, swarm: SwarmHealth, found: t.Iterable[Finding]) -> SwarmHealth:
-    """Replace the findings of a swarm after a later check."""
+    """Return a swarm's health with the findings of a later check in place of its own, and with a new summary."""
     findings = _reported(play, swarm.cluster_id, swarm.members, found)
     summary = _summary(swarm.cluster_id, findings, swarm.quorum, swarm.members)
     return dataclasses.replace(

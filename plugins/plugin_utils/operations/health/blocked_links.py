@@ -31,7 +31,7 @@ class LinkEnd:
 
 @dataclasses.dataclass(frozen=True)
 class Link:
-    """A failed test from one node to another that is known to be listening."""
+    """A failed port probe from one node to another that is known to be listening."""
 
     purpose: str
     source: LinkEnd
@@ -42,7 +42,7 @@ class Link:
 
 
 def blocked_links(context: Context) -> list[Link]:
-    """Return the conclusive failures. After a second query, a failure must have occurred in both."""
+    """Return the failed port probes that show a blocked port. After a second query, a failure must have occurred in both."""
     listeners = {
         CLUSTER: _raft_listeners(context),
         GOSSIP: _members(context, GOSSIP),

@@ -21,7 +21,7 @@ _USER_BRIDGE = re.compile(r"br-([0-9a-f]{12})")
 
 
 def bridge_remedy(infos: HostInfos, links: t.Iterable[Link]) -> str:
-    """Return the remedy for the first end of a link that routes the other into a bridge. Empty if there is none."""
+    """Return the remedy if one end of a dead link routes the other's address into a Docker bridge. Empty otherwise."""
     for link in links:
         for end, other in ((link.source, link.target), (link.target, link.source)):
             route = _connected_route(infos[end.host], other.address) if end.host else None
@@ -34,7 +34,7 @@ def bridge_remedy(infos: HostInfos, links: t.Iterable[Link]) -> str:
 
 
 def _connected_route(info: HostInfo, address: str) -> AddressInfo | None:
-    """Return the host's address with the smallest subnet that contains another address."""
+    """Return the host's own address whose subnet is the smallest that contains `address`, or None."""
     if not is_ip_address(address):
         return None
     covering = (own for own in info.facts.addresses or () if ipaddress.ip_address(address) in _subnet(own))

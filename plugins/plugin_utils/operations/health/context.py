@@ -82,6 +82,6 @@ class Context(Observation):
         )
 
     def fix_first(self, node: Node) -> str:
-        """Return the remedy that replaces any start or restart of a node whose engine is broken, or an empty string."""
+        """Return "Fix FINDING first" if a node's engine is broken, to replace any advice to start or restart it; else an empty string."""
         finding = self.troubles.to_fix(self.hosts.get(node.id, ""))
         return f"Fix {finding.id} first" if finding else ""

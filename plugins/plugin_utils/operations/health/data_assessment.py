@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Add the state of its data backups to the health of one swarm. Pure."""
+"""Add the state of a swarm's data backups to the result of its health check. Pure."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from .volumes import volumes_of
 
 
 def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: str) -> SwarmHealth:
-    """Add the findings about data backups. `swarm` describes the hosts' data; it is None if no manager has answered."""
+    """Return a swarm's health with the findings on data backups. `swarm` describes the hosts' data; None if no manager has answered."""
     status = play.outcome("backups", BackupStatus, reader)
     backups = status.value.swarms[health.cluster_id] if status.value else SwarmBackups([], [], status.cause)
     data = _of_repository(backups, play.now)

@@ -32,7 +32,7 @@ _OF_HOST = ("configuration", "address")
 
 
 def hosts_to_diagnose(play: Play) -> dict[str, str]:
-    """Return the hosts for swarm_repair, each with the swarm whose unlock keys it gets. Only managers get any."""
+    """Return the hosts that swarm_repair must diagnose, each with the swarm whose unlock keys it gets. Only managers get keys."""
     keys_of = swarms_of_keys(play)
     return {
         host: keys_of[host] for host, info in play.infos.items() if info.state_directory.exists and _is_suspect(info)
@@ -46,14 +46,14 @@ def _is_suspect(info: HostInfo) -> bool:
 
 
 def described_state(info: HostInfo) -> str:
-    """Return a host's state as a phrase, with Docker's message unless a finding of its own quotes that."""
+    """Return a host's state as a phrase, with Docker's error message unless a separate finding quotes that message."""
     error = info.facts.engine_error
     return say.text(t'{info.why}: "{say.quoted(error)}"') if info.state == "pending" and error else info.why
 
 
 @dataclasses.dataclass(frozen=True)
 class Troubles:
-    """What is known about the engines of all hosts of the play."""
+    """Explains why the engines of the play's hosts have failed or would fail, from swarm_info and the diagnoses of swarm_repair."""
 
     play: Play
     infos: HostInfos

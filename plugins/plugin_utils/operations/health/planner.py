@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The phases of the role health. The checks and repairs are in plugin_utils/operations/health/.
+"""Plan the queries, checks, repairs and report of the role health. The checks and repairs are in plugin_utils/operations/health/.
 
 All managers are queried, because a partitioned leader reports a healthy swarm for some seconds.
 """
@@ -104,14 +104,14 @@ class RecheckPlan(Plan):
 
 @PLANNER.phase(settings=["repository"])
 def subsets(play: Play) -> SubsetsPlan:
-    """Ask all hosts for their data if any host has a data repository. Which hosts share a swarm is not known yet."""
+    """Plan to gather `data` from all hosts if any host has a data repository. Which hosts share a swarm is not known yet."""
     has_repository = any(play.for_host(host).shared.swarm_data_repository for host in play.hosts)
     return SubsetsPlan(subsets=["data"] if has_repository else [])
 
 
 @PLANNER.phase(required=["__health_info"])
 def plan(play: Play) -> QueryPlan:
-    """Decide which hosts are queried next."""
+    """Plan the queries after the first swarm_info: archive listings, escrow checks, diagnoses, and a second look at unsettled swarms."""
     queries = QueryPlan(archives=_archive_readers(play), has_remedy=play.options_for(HealthOptions).remedy != "none")
     for swarm in swarms_of(play.infos):
         with contextlib.suppress(Refused):  # repositories() reports it, or the plan of maintain
@@ -175,7 +175,7 @@ def _possible_managers(infos: HostInfos) -> list[str]:
     optional=["__health_again", "__health_key", "__health_diagnosis"],
 )
 def judge(play: Play) -> HealthResult:
-    """Run the checks on every swarm."""
+    """Run the health checks on every swarm, and describe the hosts that are in none."""
     troubles = _troubles(play)
     archives = _archives_by_cluster(play.outcomes("archives", BackupInfo))
     swarms = _swarms(troubles)
@@ -244,7 +244,7 @@ def judge_data(play: Play) -> HealthResult:
 
 
 def _excusing_down_workers(play: Play, others: list[StrayHost], swarms: t.Iterable[SwarmHealth]) -> list[StrayHost]:
-    """Avoid a second finding for an unreachable worker that node_down has reported.
+    """Return the stray hosts, with the problem cleared for unreachable workers that node_down has already reported.
 
     Such a host cannot report its node ID, and its inventory name may not match its node.
     """
@@ -266,20 +266,20 @@ def worst_of(swarms: t.Sequence[SwarmHealth], others: t.Iterable[StrayHost]) -> 
 
 
 def _newest_infos(play: Play) -> HostInfos:
-    """Return the last answer of each host. A second one that the plan did not ask for is left from before a remedy."""
+    """Return each host's last result of swarm_info. A second result that the plan did not ask for predates a remedy, and is ignored."""
     second = play.host_infos("again")
     return {**play.infos, **{host: second[host] for host in play.required("plan", QueryPlan).again}}
 
 
 def _troubles(play: Play) -> Troubles:
-    """Collect the newest answers, and the diagnoses that the plan has asked for."""
+    """Collect what is known about the engines: each host's last swarm_info, and the diagnoses that the plan has asked for."""
     diagnoses = play.outcomes("diagnosis", RepairResult)
     diagnosed = [host for host in play.required("plan", QueryPlan).diagnose if host in diagnoses]
     return Troubles(play, _newest_infos(play), {host: diagnoses[host] for host in diagnosed})
 
 
 def _swarms(troubles: Troubles) -> list[Swarm]:
-    """Group the hosts. One that has lost its certificate or docker-state.json belongs to the swarm in its raft store."""
+    """Group the hosts into swarms. A host that has lost its certificate or docker-state.json belongs to the swarm in its raft store."""
     infos = troubles.infos
     diagnoses = troubles.diagnoses
     swarms = {swarm.cluster_id: swarm for swarm in swarms_of(infos)}
@@ -294,7 +294,7 @@ def _swarms(troubles: Troubles) -> list[Swarm]:
 def _archives_by_cluster(
     listings: t.Mapping[str, Outcome[BackupInfo]],
 ) -> collections.defaultdict[str | None, list[ArchiveInfo]]:
-    """Group the archives of all hosts. Those without a readable manifest have the key None."""
+    """Group the archives of all hosts by cluster ID. Archives without a readable manifest have the key None."""
     archives: collections.defaultdict[str | None, list[ArchiveInfo]] = collections.defaultdict(list)
     for outcome in listings.values():
         for archive in listed_archives(outcome):
@@ -303,7 +303,7 @@ def _archives_by_cluster(
 
 
 def _escrow_check(play: Play, hosts: t.Iterable[str]) -> EscrowCheck | None:
-    """Return the first result that includes the escrow, or else the first failure."""
+    """Return the escrow check of a swarm: the first result that includes the escrow, else the first failure. None without an escrow."""
     if not play.has_escrow:
         return None
     outcomes = play.outcomes("key", UnlockKeyResult)
@@ -386,7 +386,7 @@ def _report_lines(play: Play, result: HealthResult) -> list[str]:
 
 
 def _as_printed(swarm: SwarmHealth) -> list[Finding]:
-    """Return the findings without IDs as their objects. Only a node that shares its host name keeps its ID."""
+    """Return a swarm's findings with host names instead of IDs as their objects. Only a node that shares its host name keeps its ID."""
     hostnames = collections.Counter(node.hostname for node in swarm.nodes)
     names = {
         node.name: say.node(node.hostname) for node in swarm.nodes if node.hostname and hostnames[node.hostname] == 1
@@ -439,7 +439,7 @@ def _finding_lines(findings: t.Sequence[Finding], fatal: t.Container[str], label
 
 
 def _fails_run(finding: Finding, fatal: t.Container[str]) -> bool:
-    """Whether a finding fails the run. A gap is a warning only if swarm_require_readiness says that it must not."""
+    """Whether a finding fails the run. A recovery gap that swarm_require_readiness has made a warning never does."""
     return finding.severity in fatal and (finding.id, finding.severity) != (RECOVERY_GAP, "warning")
 
 
@@ -459,7 +459,7 @@ def _failures(play: Play, result: HealthResult) -> list[str]:
 
 
 def _describe(finding: Finding) -> str:
-    """Word a finding. As the reason of a failure, it is not printed again after the report."""
+    """Word a finding as its heading, problem and remedy. As the reason of a failure, it is not printed again after the report."""
     return Message.of(Kind.REASON, heading(finding.id, finding.object), ": ", finding.what, ". ", finding.remedy, ".")
 
 
@@ -508,7 +508,7 @@ def remedy(play: Play) -> RemedyPlan:
 
 @PLANNER.phase(required=["__health_remedy", "__health_now"], scope=Scope.DELEGATING_HOST)
 def delegated_recheck(play: Play) -> RecheckPlan:
-    """Just before a repair, leave out the managers that are reachable by now. Runs for the acting manager alone."""
+    """Select the planned repairs that are still needed, leaving out managers that are reachable by now. Runs for the acting manager."""
     (actor,) = play.hosts
     managers = play.host_infos("now")[actor].facts.managers or []
     reachable = {manager.id for manager in managers if manager.reachability == "reachable"}

@@ -69,7 +69,7 @@ class RepairStep:
 def plan_repairs(
     play: Play, swarm: SwarmHealth, actor: str, troubles: Troubles, *, has_key: bool
 ) -> tuple[list[RepairStep], list[str]]:
-    """Return the steps that the manager `actor` runs, and lines on their impact and on skipped managers.
+    """Plan a swarm's repairs: the steps that the manager `actor` runs, and lines on their impact and on skipped managers.
 
     Args:
         has_key: Whether the escrow was seen to have the swarm's current unlock key.

@@ -22,7 +22,7 @@ from .checks.backups import check_age
 
 
 def counting_archive_of(point_id: str, health: SwarmHealth, *, limit: float, now: float) -> Findings:
-    """Yield the findings of a swarm, revised for the archive in this recovery point. The limit is health_backup_hours."""
+    """Yield a swarm's findings, revised to count this recovery point's archive as a backup. The limit is health_backup_hours."""
     created = created_of(point_id)
     if created <= (health.newest_archive.created if health.newest_archive else ""):
         yield from health.findings
@@ -36,7 +36,7 @@ def counting_archive_of(point_id: str, health: SwarmHealth, *, limit: float, now
 
 
 def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest: Point) -> Finding:
-    """If a service lacks an image that `latest` can restore, start the remedy with that."""
+    """Return the finding with a restore of the image as its first remedy, if its service lacks an image that `latest` has saved."""
     name = finding.object
     errors_of_docker = (part for part in walk(finding.what) if kind_of(part) is Kind.QUOTED)
     if name not in services or not any(re.search(MISSING_IMAGE, error) for error in errors_of_docker):
@@ -53,7 +53,7 @@ def with_saved_image(finding: Finding, services: t.Mapping[str, Service], latest
 
 
 def with_moved_tag(finding: Finding, tags: MovedTags) -> Finding:
-    """If a failing service has another image than at its backup, start the remedy with the way back."""
+    """Return the finding with the way back to the backed-up image as its first remedy, if the failing service's image has changed."""
     moved = tags.find(finding.object) if finding.id == BELOW_REPLICAS else ()
     text = say.join(". ", map(str, moved))
     return dataclasses.replace(finding, remedy=say.text(t"{text}. Otherwise: {finding.remedy}")) if text else finding

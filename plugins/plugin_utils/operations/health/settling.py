@@ -15,7 +15,7 @@ from ...framework.planning.swarms import LEADERLESS, Swarm
 
 
 def unsettled_reasons(swarm: Swarm) -> list[str]:
-    """Return why a second query may give a different result."""
+    """Return the signs that a swarm's state is still changing, so that a second query may give a different result."""
     if swarm.host is None:
         return _pending_election(swarm)
     return [*disagreements(swarm), *_transient_node_states(swarm.view.nodes)]

@@ -15,7 +15,7 @@ from .repair import RepairStep
 
 
 def verdict_of(result: HealthResult, repairs: t.Sequence[RepairStep], unfinished: t.Sequence[RepairStep]) -> list[str]:
-    """Return a line for each swarm, and one for the hosts with an error that belong to none."""
+    """Return the verdict of a health check: a line for each swarm, and lines on unfinished repairs and on failed hosts in no swarm."""
     lines = []
     for swarm in result.swarms:
         state = say.capitalized(say.text(t"{say.swarm(swarm.cluster_id)} {_state(swarm)}. {_quorum(swarm)}."))

@@ -12,7 +12,7 @@ from ...swarm.health.result import DataHealth, VolumeHealth
 
 
 def volume_lines(data: DataHealth) -> list[str]:
-    """Return a line for each volume. Without -v they are only counted, because the findings name those with a problem."""
+    """Return each volume's line on its last backup and verification. Without -v they are only counted: findings name the problems."""
     return condensed(
         [say.text(t"  {_line(data, volume)}") for volume in data.volumes], f"Data (-v lists it): {_counts(data)}"
     )

@@ -38,7 +38,7 @@ class _Candidates:
                 self._records_by_name[name].add(position)
 
     def _names(self, source: str, node_id: str) -> set[str]:
-        """Return the names that data can have today. A name may contain the ID of its node, which a restore has changed."""
+        """Return the names that a backed-up volume or path can have today. A name may contain a node ID, which a restore has changed."""
         successors = self._node_ids if node_id in source else ()
         return {source, *(source.replace(node_id, successor) for successor in successors)}
 
@@ -104,7 +104,7 @@ def _is_origin(selection: DataSelection, item: DataItem, node_id: str, hostname:
 
 
 def _continues(item: DataItem, copy: Copy) -> bool:
-    """Whether an item is the data of a copy, which has been moved or restored to its node since."""
+    """Whether an item has the lineage of a copy, and so is the same data even after a move or a restore to another node."""
     return item.lineage is not None and item.lineage.id == copy.lineage
 
 

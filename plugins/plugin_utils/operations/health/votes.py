@@ -30,7 +30,7 @@ def observed_quorum(context: Context) -> quorum.QuorumHealth | None:
 
 
 def _separated_managers(context: Context) -> set[str]:
-    """Name the reachable managers that blocked ports cut off. Without them, all others can connect to each other."""
+    """Return the reachable managers that blocked ports cut off. The remaining managers can all connect to each other."""
     names = {context.name_of(node) for node in quorum.reachable_of(context.nodes)}
     links = [(link.source.name, link.target.name) for link in blocked_links(context) if link.purpose == CLUSTER]
     separated: set[str] = set()

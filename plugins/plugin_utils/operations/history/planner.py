@@ -52,7 +52,7 @@ class HistoryReport(Plan):
 
 @PLANNER.phase(required=["__history_info"])
 def plan(play: Play) -> HistoryPlan:
-    """Choose one manager per swarm, or one host for each archive."""
+    """Choose the hosts that read a raft log: one manager per swarm, or one host for each archive."""
     swarms = swarms_of(play.infos)
     by_source: dict[tuple[str, str | None], dict[str, HostInfo]] = {}
     for infos in [
@@ -108,7 +108,7 @@ def _choose_log_readers(infos: HostInfos, responding: list[str]) -> HistoryPlan:
     optional=["__history_other_taken", "__swarm_archive_taken"],
 )
 def report(play: Play) -> HistoryReport:
-    """Print a table for each log."""
+    """Report the changes in each raft log as a table, and collect the JSON lines for history_file."""
     decided = play.required("plan", HistoryPlan)
     result = HistoryReport()
     members = {host: swarm.infos for swarm in swarms_of(play.infos) for host in swarm.infos}
@@ -148,7 +148,7 @@ def _section(play: Play, host: str, source: str, log: HistoryResult) -> list[str
 
 
 def _for_log(play: Play, host: str, command: str) -> str:
-    """Add the options with which a playbook reads the same log as this host."""
+    """Return a playbook command with the options that make it read the same raft log as this host."""
     site = play.shared
     if site.swarm_archive:
         given = {"swarm_archive": site.swarm_archive, "swarm_archive_on": site.swarm_archive_on}

@@ -46,7 +46,7 @@ class ListingPlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class Destinations(Plan):
-    """swarm_copies, as one host has it."""
+    """The destinations that one host's swarm_copies names."""
 
     entries: list[CopyDestination]
     problem: str = ""  #: why swarm_copies cannot be used
@@ -151,7 +151,7 @@ def _queries(play: Play) -> dict[str, list[CopyQuery]]:
     required=["__list_backups_local", "__list_backups_destinations", "__list_backups_copied", "__list_backups_points"]
 )
 def report(play: Play) -> BackupList:
-    """Report the backups of all locations. One that cannot be read fails the run, since it may have the newest."""
+    """Report the backups of all locations. An unreadable location fails the run, since it may have the newest backup."""
     found = BackupList()
     for host, outcome in play.outcomes("local", StoredArchives).items():
         found.add_archives(f"the backup directory of {host}", outcome, _wanted_swarm(play, host))

@@ -79,7 +79,7 @@ def _outage_of_managers(nodes: t.Iterable[Node]) -> str:
 
 
 def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted: t.Container[str]) -> str:
-    """Name the known defects that the new engine versions would introduce."""
+    """Describe the known defects that the new engine versions would introduce, unless accepted; empty if there are none."""
     versions = {upgrade.engine for upgrade in upgrades if upgrade.engine}
     problems = []
     for version in sorted(versions):
@@ -91,7 +91,7 @@ def upgrade_problem(swarm: SwarmHealth, upgrades: t.Iterable[Upgrade], accepted:
 
 
 def workload_problem(workloads: Workloads, nodes: t.Sequence[Node], *, allow_outage: bool) -> str:
-    """Name the effects on applications that the user has not allowed."""
+    """Describe the outages and losses of data that maintaining these nodes would cause, and that the user has not allowed."""
     problems = []
     down = []
     paused = []

@@ -83,7 +83,7 @@ def plan(play: Play) -> MaintainPlan:
 
 
 def _skipped_strays(play: Play, health: HealthResult) -> t.Iterator[str]:
-    """Name the hosts that could not tell their swarm. If every node has a host, such a worker has been retired."""
+    """Yield an error for each host that could not tell its swarm. If every node has a host, such a worker counts as retired."""
     matched = {member.node_id for swarm in health.swarms for member in swarm.members if member.host}
     unmatched = {node.hostname for swarm in health.swarms for node in swarm.nodes if node.id not in matched}
     lacks_a_host = bool(unmatched.difference(play.groups.get("all", ())))  # --limit may leave hosts out
@@ -123,7 +123,7 @@ def rehearse(play: Play) -> RehearsalPlan:
     ],
 )
 def proceed(play: Play) -> RoundPlan:
-    """Allow the next round in the swarms that have a good backup and no failure, unless the time is up.
+    """Select the hosts that may start the next round: those of swarms with a good backup, no failure, and time left.
 
     The nodes that an earlier run has left in maintenance are resumed before the backup.
     """
@@ -150,7 +150,7 @@ def proceed(play: Play) -> RoundPlan:
 
 @PLANNER.phase(required=["__maintain_plan"], optional=NODE_RESULTS)
 def inspect(play: Play) -> InspectionPlan:
-    """Select the nodes that have just been maintained. They check the applications together with their managers."""
+    """Plan the application check after a round: on the nodes that have just been maintained, and on their managers."""
     steps = play.required("plan", MaintainPlan).nodes
     done = {host: step for host, step in steps.items() if MaintenanceProgress(play, host).awaits_check}
     return InspectionPlan(
@@ -161,7 +161,7 @@ def inspect(play: Play) -> InspectionPlan:
 
 
 def expected_applications(play: Play) -> Expected:
-    """Compare with the start of the run: after a round on its hosts, and at the end on all."""
+    """Expect the applications to work as at the start of the run: after a round on its hosts, and at the end on all hosts."""
     expected = expectations.compared_with_health(play, "health_info", "health_again")
     if not play.has_result("inspection"):
         return expected
@@ -181,7 +181,7 @@ add_application_check(
 
 @PLANNER.phase(required=["__maintain_plan", "__maintain_seen"], scope=Scope.HOST)
 def host_start(play: Play) -> StartPlan:
-    """Restart a worker again if the swarm still lists it as down. On a manager, swarm_engine detects that itself."""
+    """Plan to restart a worker's engine again if the swarm still lists it as down. On a manager, swarm_engine detects that itself."""
     (host,) = play.hosts
     node_id = play.required("plan", MaintainPlan).nodes[host].id
     seen = play.host_infos("seen").get(host)
@@ -264,7 +264,7 @@ def report(play: Play) -> MaintainReport:
 
 
 def _verdict(changes: t.Mapping[str, list[str]], *, is_check_mode: bool) -> list[str]:
-    """Name the maintained hosts, and then each change with the hosts that it applies to."""
+    """Return the verdict: the maintained hosts, and then each change with the hosts that it applies to."""
     if not changes:
         return ["No node was maintained."]
     count = f"{counted(len(changes), 'node')} would be" if is_check_mode else counted_were(len(changes), "node")

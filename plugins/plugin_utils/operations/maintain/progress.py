@@ -60,7 +60,7 @@ class MaintenanceProgress:
         return self.has_succeeded and self._checked is None
 
     def broken_applications(self, cluster_id: str) -> list[str]:
-        """Return what worked before the run, and not after the maintenance of this host."""
+        """Return a failure for each application that worked before the run, and not after the maintenance of this host."""
         return self._checked.broken.get(cluster_id, []) if self._checked else []
 
     def failure(self) -> str:

@@ -60,7 +60,7 @@ def _share_data(workloads: Workloads, node: Node, others: t.Iterable[Node]) -> b
 
 
 def _strand_together(workloads: Workloads, node: Node, others: t.Sequence[Node]) -> bool:
-    """Whether a service is stranded only if this node is away at the same time as the others."""
+    """Whether taking this node out together with the others leaves a service without a node, although doing so separately does not."""
 
     def stranded(nodes: t.Iterable[Node]) -> set[str]:
         impact = impact_of(workloads, [away.id for away in nodes], Event.MAINTAIN)

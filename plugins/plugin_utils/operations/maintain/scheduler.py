@@ -267,7 +267,7 @@ def _turn_of(node: Node) -> str:
 
 
 def _postpone(due: DueNodes, limit: int) -> list[Node]:
-    """Remove and return the nodes beyond the limit; 0 is no limit. Unfinished nodes of an earlier run do not count."""
+    """Remove the due nodes beyond `limit` from `due`, and return them; 0 is no limit. Unfinished nodes of an earlier run do not count."""
     if not limit:
         return []
     postponed = []

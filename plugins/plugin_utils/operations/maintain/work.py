@@ -23,7 +23,7 @@ _DUE_AGAIN = 6 * 86400
 
 
 def describe_work(options: MaintainOptions) -> str:
-    """Summarize the work. Node labels store this string, and later runs compare it."""
+    """Summarize the requested upgrade, tasks and reboot in one string. Node labels store that string, and later runs compare it."""
     parts = []
     if options.packages == "all":
         parts.append("all packages")

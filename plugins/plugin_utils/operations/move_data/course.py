@@ -58,7 +58,7 @@ class MoveReport:
 
 
 class MoveCourse:
-    """The registered results of one move."""
+    """Derives from the registered results of one move how far it has got, whether it is rolled back, and what to report."""
 
     def __init__(self, play: Play, step: MoveStep) -> None:
         self._play = play
@@ -126,7 +126,7 @@ class MoveCourse:
 
     @property
     def is_settled(self) -> bool:
-        """Whether only temporary files are left."""
+        """Whether the move has ended on the target or back on the source, so that only temporary files are left."""
         has_returned = self.succeeded("returned") and not self.keeps_copy
         return self.succeeded("started") or has_returned or self.step.begins_with == "clean"
 
@@ -256,7 +256,7 @@ class MoveCourse:
         return [*failures, *(sentence + "." for sentence in self._kept_copies()), self._state()]
 
     def _state(self) -> str:
-        """Say where the services are after a failure, and what to do."""
+        """Say where the services and their data are after a failed move, and what to do."""
         names = self._move.names
         source = self.step.source.name
         target = self.step.target.name

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Move services to other nodes with their data, one group after another."""
+"""Plan and report the moves of services to other nodes with their data, one group after another."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def candidates(play: Play) -> Plan:
 
 @PLANNER.phase(required=[*_SCOPE, "__move_data_measured", "__move_data_inspected"], ignored=_HOST_SETTINGS)
 def plan(play: Play) -> MovePlan:
-    """Choose the targets, and show the moves."""
+    """Choose the target node of each group of services, and describe the moves."""
     scope = _scope(play)
     cancels = play.required("move_request", MoveRequest).cancels
     planned = MovePlan(cluster_id=scope.layout.swarm.swarm.cluster_id, run=this_run("move_data", play.infos))
@@ -168,7 +168,7 @@ def plan(play: Play) -> MovePlan:
 
 @PLANNER.phase(required=["__swarm_moves"])
 def confirmation(play: Play) -> MoveProgress:
-    """Require confirmation if there is anything to do."""
+    """Ask for confirmation of the planned moves or of the cancellation, if there is any."""
     moves = play.required("moves", MovePlan).moves
     if not moves:
         return MoveProgress(stats=MoveDataStats(good=True, moves=[]))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Change a manager's Raft address to an address of its host.
+"""Plan and report the change of a manager's Raft address to an address of its host.
 
 A Raft member keeps its address until it leaves (docs/development/swarm_behaviour.md, Address of a manager), so it rejoins through another
 manager: the phases of roles/swarm/tasks/move.yml. The only manager of a swarm has its store rewritten instead (single_manager_move.py).
@@ -117,7 +117,7 @@ class ManagerMoveStep:
 
 @PLANNER.phase(required=["__move_manager_info"])
 def choose(play: Play) -> SelectionPlan:
-    """Select the managers to move, so that swarm_move can check those that are alone."""
+    """Select the managers to move. The only manager of a swarm is listed apart, so that swarm_move can check it first."""
     infos = play.latest("swarm_managers_group")
     named = _named_hosts(play)
     result = SelectionPlan()
@@ -131,7 +131,7 @@ def choose(play: Play) -> SelectionPlan:
 
 @PLANNER.phase(required=["__move_manager_info", "__move_manager_preview"], ignored=["__swarm_later"])
 def plan(play: Play) -> SelectionPlan:
-    """Describe the effects of the moves."""
+    """Plan the moves of the selected managers, and describe their effects for the confirmation."""
     result = choose(play)
     named = _named_hosts(play)
     intents = [intent for host in list(result.alone) for intent in _describe_lone_move(result, play, host)]
@@ -169,7 +169,7 @@ def _lacks_address(play: Play, host: str) -> bool:
 
 
 def _unchecked(play: Play) -> list[str]:
-    """Name the managers that have not answered, unless their swarm reaches them or they are declared lost."""
+    """Return an error for each manager that has not answered, unless its swarm reaches it or it is declared lost."""
     infos = _participants(play)
     reachable = {place for info in infos.values() for node in info.nodes if node.is_reachable for place in node.places}
     silent = {
@@ -220,7 +220,7 @@ def verify_alone(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__swarm_moving", "__swarm_info"], ignored=["__swarm_later"])
 def prepare(play: Play) -> PreparationPlan:
-    """Restore the quorum with the old addresses, if several managers have lost theirs."""
+    """Plan to regain the quorum by giving the managers their old addresses temporarily, if several have lost theirs."""
     host = play.required("moving", CurrentMove).host
     step = next_step(play, host)
     interface, prefix = parse_interface(play.shared.swarm_interface)
@@ -243,7 +243,7 @@ def prepare(play: Play) -> PreparationPlan:
 
 @PLANNER.phase(required=["__swarm_moving", "__swarm_info", "__swarm_outage_released"], ignored=["__swarm_later"])
 def move(play: Play) -> ManagerMovePlan:
-    """Demote the manager, and rejoin it at its new address."""
+    """Plan to demote the manager, and to rejoin it at its new address."""
     host = play.required("moving", CurrentMove).host
     step = next_step(play, host)
     if not (step.through or step.is_there):
@@ -354,7 +354,7 @@ def _plan_rejoin(play: Play, host: str, step: ManagerMoveStep) -> joining.Join:
 
 
 def next_step(play: Play, target: str) -> ManagerMoveStep:
-    """Derive the next step from the current state. Raises Refused if the manager cannot move."""
+    """Derive the next step of a manager's move from the current state. Raises Refused if the manager cannot move."""
     infos = _participants(play, target)
     info = infos[target]
     attempted = f"move {target} to a new address"

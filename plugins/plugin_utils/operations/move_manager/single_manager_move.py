@@ -84,7 +84,7 @@ def _cut_off_workers(play: Play, view: HostInfo) -> list[str]:
 
 
 def intent(play: Play, host: str, preview: MoveResult | None) -> str:
-    """Say what the move will do; empty if nothing. `preview` is what swarm_move found in check mode, unless the host is a delegate."""
+    """Say what moving the only manager will do; empty if nothing. `preview` is swarm_move's check mode result; a delegate has none."""
     if not (preview.relocated if preview else _has_wrong_address(play, host)):
         is_unfinished = _is_unfinished(play, host)
         return (
@@ -106,7 +106,7 @@ def intent(play: Play, host: str, preview: MoveResult | None) -> str:
 
 
 def report(play: Play) -> Plan:
-    """Name the new address, and fail if a running worker has not reconnected."""
+    """Report the moved manager's new address, and fail if a running worker has not reconnected."""
     moved = play.required("moved", MoveResult)
     view = final_view(play)
     host = next(host for host, info in play.everybody().items() if info.node_id == moved.node_id)

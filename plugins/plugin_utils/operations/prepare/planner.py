@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Install what the collection needs on each host."""
+"""Plan and report the installation of what the collection needs on each host."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class CrashOutput:
 
 @PLANNER.phase()
 def plan(play: Play) -> PreparePlan:
-    """Give each host the optional programs that the configured copies and data backups need there."""
+    """Decide which optional programs, such as restic or age, each host needs for the configured copies and data backups."""
     decided = PreparePlan(steps={host: [] for host in play.hosts})
     programs: set[tuple[str, str]] = set()
     destinations = []
@@ -74,7 +74,7 @@ def plan(play: Play) -> PreparePlan:
 
 
 def _programs_of_copies(site: SwarmOptions, managers: list[str]) -> t.Iterator[tuple[str, str]]:
-    """Yield each host with a program that it runs to make or fetch a copy. Any manager may hold the archive."""
+    """Yield a pair of host and program for each program needed to make or fetch an archive's copy. Any manager may hold the archive."""
     entries = [*site.swarm_copies, site.swarm_archive_restic]
     for copy in (parse_copy_entry(entry) for entry in entries if entry and isinstance(entry, dict)):
         if copy.get("recipients"):
@@ -85,7 +85,7 @@ def _programs_of_copies(site: SwarmOptions, managers: list[str]) -> t.Iterator[t
 
 
 def _programs_of_data(site: SwarmOptions, nodes: list[str]) -> t.Iterator[tuple[str, str]]:
-    """Yield each host with a program that it runs to back up or restore data. A task may move to any node."""
+    """Yield a pair of host and program for each program that backing up or restoring data needs. A task may move to any node."""
     if not site.swarm_data_repository and not site.swarm_data_copies:
         return
     yield from ((host, "restic") for host in ("localhost", *nodes))

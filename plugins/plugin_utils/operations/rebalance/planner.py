@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Redistribute the tasks of unevenly spread services in each swarm."""
+"""Plan and report the redistribution of the tasks of unevenly spread services in each swarm."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class RebalancePlan(Plan):
 
 @PLANNER.phase(required=["__rebalance_info"])
 def plan(play: Play) -> RebalancePlan:
-    """Choose one manager of each swarm."""
+    """Choose the manager that rebalances the services of each swarm."""
     _require_choice(play)
     swarms = [swarm for swarm in _swarms(play) if not swarm.problem]
     return RebalancePlan(
@@ -116,7 +116,7 @@ def report(play: Play) -> Plan:
 
 
 def _verdict(swarm: Swarm, result: RebalanceResult, *, is_check_mode: bool) -> list[str]:
-    """Count the rebalanced services, and give a line to each one that was moved, or left uneven."""
+    """Return a swarm's verdict: the number of rebalanced services, and a line for each service that was moved or left uneven."""
     if not result.services:
         headline = say.text(t"No service of {say.swarm(swarm.cluster_id)} was chosen, so nothing was changed.")
     else:
@@ -164,7 +164,7 @@ def _crowding_warning(play: Play, swarm: Swarm, result: RebalanceResult) -> str:
 
 
 def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]:
-    """Add the services that were handled before a failure to its message."""
+    """Return the outcome of a rebalance, with the services that were handled before a failure added to its message."""
     progress = _describe_services(outcome.read_as(RebalanceResult)) if outcome.cause else ""
     if not progress:
         return outcome
@@ -172,7 +172,7 @@ def with_progress(outcome: Outcome[RebalanceResult]) -> Outcome[RebalanceResult]
 
 
 def summarize(result: RebalanceResult) -> str:
-    """Describe a successful run in one line."""
+    """Describe the services of a successful rebalance in one line."""
     return _describe_services(result) or "none of its services was chosen"
 
 

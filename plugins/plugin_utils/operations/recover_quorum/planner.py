@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recover a lost quorum: by restarting managers, or else by forcing a new cluster on the most advanced survivor."""
+"""Plan the recovery of a lost quorum: by restarting managers, or else by forcing a new cluster on the most advanced survivor."""
 
 from __future__ import annotations
 
@@ -94,7 +94,7 @@ class RecoveryReport(Plan):
 
 @PLANNER.phase(required=["__swarm_info"])
 def wake(play: Play) -> WakePlan:
-    """Start stopped managers, unlock locked ones, and wait as long as the quorum may return by itself."""
+    """Plan to start stopped managers, to unlock locked ones, and to wait as long as the quorum may return by itself."""
     options = play.options_for(RecoverQuorumOptions)
     infos = play.latest("swarm_managers_group")
     clusters = {info.cluster_id for info in infos.values()} - {""}
@@ -202,7 +202,7 @@ def choose(play: Play) -> FirstChoice:
     optional=["__swarm_returning"],
 )
 def plan(play: Play) -> RecoveryPlan:
-    """Use the quorum if there is one. Otherwise choose a survivor and fence the other managers (roles/restore/README.md)."""
+    """Plan the recovery: use an existing quorum, or else choose a survivor and fence the other managers (roles/restore/README.md)."""
     infos = play.latest("swarm_managers_group")
     starts = play.required("wake", WakePlan)
     members = _members(infos)
@@ -255,7 +255,7 @@ def plan(play: Play) -> RecoveryPlan:
 
 
 def _add_completion(recovery: RecoveryPlan, play: Play) -> None:
-    """Describe the steps that remain in a swarm with a quorum, if there are any."""
+    """Add to the plan the steps that remain in a swarm that has its quorum, if there are any."""
     changes = previewed_changes(play)
     changes += [f"Will start the standalone containers of {host}" for host in recovery.finish]
     if changes:
@@ -456,7 +456,7 @@ add_application_check(PLANNER, expected_applications, required=["__swarm_info", 
     optional=[*REJOIN_OPTIONAL, "__swarm_hosts"],
 )
 def report(play: Play) -> RecoveryReport:
-    """Compare the swarm with its previous state, and fail if managers are missing."""
+    """Report the recovery: compare the swarm with its previous state, and fail if managers are missing."""
     recovery = play.required("plan", RecoveryPlan)
     result = play.outcome("result", CompletedRecovery).value
     before = Baseline.of(result.inventory) if result and result.inventory else Baseline()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rejoin a broken manager with fresh state, while the other managers keep the quorum."""
+"""Plan and report the rejoin of a broken manager with fresh state, while the other managers keep the quorum."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from .options import RejoinManagerOptions
 
 
 def _subject(play: Play) -> list[str]:
-    """Return the host and those of the swarm that it rejoins."""
+    """Return the rejoining host, and the hosts of the swarm that it rejoins."""
     target = play.options_for(RejoinManagerOptions).host
     return [target, *_find_swarm(play.infos, target).infos] if target in play.infos else []
 
@@ -102,13 +102,13 @@ def plan(play: Play) -> RejoinPlan:
 
 @PLANNER.phase(required=["__rejoin_manager_plan"])
 def confirmation(play: Play) -> Plan:
-    """Require confirmation, now that the checks have passed."""
+    """Ask for confirmation of the rejoin, now that the checks have passed."""
     return Plan(intent=play.required("plan", RejoinPlan).pending_intent)
 
 
 @PLANNER.phase(required=["__rejoin_manager_plan", "__swarm_now"])
 def finish(play: Play) -> RollbackPlan:
-    """Promote the host again if it was demoted but has not left."""
+    """Plan to promote the host again if it was demoted but has not left."""
     planned = play.required("plan", RejoinPlan)
     infos = play.host_infos("now")
     node_id = infos[play.options_for(RejoinManagerOptions).host].node_id

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Move the archives of a former manager to a manager. Pure.
+"""Plan and report the move of a former manager's archives to a current manager. Pure.
 
 An archive is deleted only after a manager has read back its own copy with the same SHA-256.
 """
@@ -48,7 +48,7 @@ class ArchiveHandover:
 
 
 def plan_handover(play: Play, host: str, cluster_id: str) -> ArchiveHandover:
-    """Give each archive of a host to a manager of the archive's swarm, or else of the host's swarm `cluster_id`."""
+    """Plan to move each archive of a host to a manager of the archive's swarm, or else of the host's swarm `cluster_id`."""
     held = _held(play, host)
     handover = ArchiveHandover(host)
     shared = []
@@ -108,7 +108,7 @@ def _held(play: Play, host: str) -> HeldState:
 
 
 def _keeper(play: Play, host: str, cluster_id: str) -> str:
-    """Return the first other manager of a swarm whose own archives are known; empty if there is none."""
+    """Return the manager that takes a host's archives: the swarm's first other one whose own archives are known; empty if none."""
     for other, info in play.infos.items():
         if other != host and info.state == "manager" and info.cluster_id == cluster_id and info.facts.held_state:
             site = play.for_host(other).shared

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Remove a running or lost node from its swarm."""
+"""Plan and report the removal of a running or lost node from its swarm."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ class RemovalPlan(Plan):
 
 @PLANNER.phase(required=["__remove_node_info"])
 def plan(play: Play) -> RemovalPlan:
-    """Find the node, the manager that removes it, and the host that must leave."""
+    """Plan the removal: find the node, the manager that removes it, and the host that must leave."""
     return _removal(play, None)
 
 
@@ -91,7 +91,7 @@ def before_move(play: Play) -> Plan:
 
 
 def _removal(play: Play, moves: MovePlan | None) -> RemovalPlan:
-    """Plan the removal, from the present state or from that after these moves."""
+    """Plan the removal of the node, from the present state or from the state after these moves of data."""
     options = play.options_for(RemoveNodeOptions)
     infos = play.infos
     cluster_id, node = _find_node(infos, options.node)
@@ -188,13 +188,13 @@ def _names_of_removed(play: Play, node: Node | None, host: str, cluster_id: str)
 
 @PLANNER.phase(required=["__remove_node_plan"])
 def confirmation(play: Play) -> Plan:
-    """Require confirmation, now that the checks have passed."""
+    """Ask for confirmation of the removal, now that the checks have passed."""
     return Plan(intent=play.required("plan", RemovalPlan).pending_intent)
 
 
 @PLANNER.phase(required=["__remove_node_plan", "__remove_node_labelled", "__remove_node_demoted", "__swarm_now"])
 def finish(play: Play) -> FinishPlan:
-    """Remove the node if its host has left. Otherwise restore its role and availability."""
+    """Plan to remove the node's entry if its host has left, or else to restore the node's role and availability."""
     planned = play.required("plan", RemovalPlan)
     current_id = play.host_infos("now").get(planned.host, HostInfo()).node_id
     force = play.options_for(RemoveNodeOptions).force
@@ -208,7 +208,7 @@ def finish(play: Play) -> FinishPlan:
 
 
 def _obstacle(play: Play) -> str:
-    """Return why the host was not told to leave."""
+    """Return the error of the labelling or demotion that kept the host from being told to leave; empty if there is none."""
     return play.outcome("labelled", object).cause or play.outcome("demoted", object).cause
 
 

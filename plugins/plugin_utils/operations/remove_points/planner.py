@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""List recovery points, or remove those that the operator names."""
+"""List the recovery points, or plan and report the removal of the points that the operator names."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ def summary(play: Play) -> Plan:
 
 
 def _repository(play: Play) -> RepositoryOverview:
-    """Return the repository before the removal."""
+    """Return the listing of the repository from before the removal."""
     return play.required("listed", Overviews).repositories[0]
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rotate a swarm's raft keys, its unlock key, its root CA and both join tokens, in this order.
+"""Plan and verify the rotation of a swarm's raft keys, unlock key, root CA and both join tokens, in this order.
 
 The root CA is rotated last, so its issue date shows whether a run finished. The next run completes an interrupted one,
 and leaves a recently renewed swarm alone.
@@ -138,7 +138,7 @@ def _new_keys(swarm: Swarm) -> str:
 
 @PLANNER.phase(required=["__renew_trust_plan", "__renew_trust_prepared"])
 def ready(play: Play) -> RaftKeysPlan:
-    """Note the raft key of every manager. Fails if one has not reported it, and so has no copy of its key file."""
+    """Record every manager's raft key before the rotation. Fails if a manager has reported none, and so has no copy of its key file."""
     managers = play.required("plan", RenewalPlan).managers
     former, problems = raft_keys.current_raft_keys(managers, play.outcomes("prepared", UnlockKeyResult))
     failure = say.text(t"No key was changed: {say.join('; ', problems)}. Fix this, then run again.")
@@ -200,7 +200,7 @@ def prove(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__renew_trust_now"])
 def places(play: Play) -> CopyListingPlan:
-    """Assign the entries of swarm_copies to the managers. One manager is enough for an entry with a named host."""
+    """Decide which managers list each destination of swarm_copies. One manager is enough for an entry with a named host."""
     steps = {}
     for swarm in swarms_of(play.host_infos("now")):
         managers = [host for host, info in swarm.infos.items() if info.state == "manager"]
@@ -321,7 +321,7 @@ def _classify_archives(listed: Outcome[BackupInfo], root_ca: RootCa) -> tuple[li
 
 
 def _has_current_copies(play: Play, swarm: Swarm, up_to_date: set[str]) -> bool:
-    """Whether each destination has one of these archives. A run may have failed between its backup and the copies."""
+    """Whether each destination has an archive with the current keys. A run may have failed between its backup and the copies."""
     names: dict[str, set[str]] = {}
     for host in swarm.infos:
         for listing in play.outcome("copies", ArchiveListing, host).items:

@@ -65,7 +65,7 @@ def current_raft_keys(hosts: t.Iterable[str], outcomes: Outcomes) -> tuple[dict[
 def replacement_problems(
     steps: t.Mapping[str, RaftKeyStep], former: t.Mapping[str, str], proofs: Outcomes
 ) -> list[str]:
-    """Say which managers have not shown a new raft key, and autolock as it was."""
+    """Return a problem for each manager that has not shown a new raft key, or whose autolock is still switched."""
     keys, problems = current_raft_keys(steps, proofs)
     for host, key in keys.items():
         result = proofs[host].value

@@ -29,7 +29,7 @@ def newest_archive(play: Play, cluster_id: str) -> Archive | None:
 
 
 def remaining_option(host: str, archive: Archive | None) -> str:
-    """Return the remedy if nothing can be repaired."""
+    """Return the remedy if nothing can be repaired: restore an archive, or else create a new swarm."""
     if archive:
         return say.text(
             t"Nothing was changed. Restore the backup of {archive.manifest.created}: {archive.command(host)}"
@@ -91,7 +91,7 @@ def address_warnings(play: Play, choice: RepairChoice, diagnoses: Diagnoses) -> 
 
 
 def loss_lines(choice: RepairChoice, diagnoses: Diagnoses, archive: Archive | None) -> t.Iterator[str]:
-    """Say what the swarm loses if it goes on from one manager's store, and who has more."""
+    """Say which changes are lost by continuing from one manager's raft store, and how far the other stores and the backup reach."""
     found = diagnoses[choice.alone]
     if choice.force:
         for host, other in diagnoses.items():

@@ -57,7 +57,7 @@ def begin(play: Play) -> DiagnosisPlan:
 
 @PLANNER.phase(required=["__repair_info", "__repair_diagnosis", "__repair_archives"])
 def select(play: Play) -> RepairPlan:
-    """Choose the repair, so that its checks can run before the plan is shown."""
+    """Choose the damaged swarm and how it is repaired, so that the repair's checks can run before the plan is shown."""
     cluster_id, diagnoses = selection.damaged_swarm(play.infos, play.outcomes("diagnosis", RepairResult))
     _require_clocks(play, diagnoses)
     try:
@@ -112,7 +112,7 @@ def _require_clocks(play: Play, diagnoses: Diagnoses) -> None:
     ignored=["__swarm_later"],
 )
 def plan(play: Play) -> RepairPlan:
-    """Show the damage, the repair and the loss."""
+    """Plan the repair, and describe the damage, the steps and any loss for the confirmation."""
     result = select(play)
     dummy, diagnoses = selection.damaged_swarm(play.infos, play.outcomes("diagnosis", RepairResult))
     choice = result.choice
@@ -140,7 +140,7 @@ def plan(play: Play) -> RepairPlan:
 
 
 def _without_damage(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> RepairPlan:
-    """Finish an interrupted repair, if there is a sign of one."""
+    """Plan for a swarm without damage: finish an interrupted repair, or else say that there is nothing to repair or what is missing."""
     choice = result.choice
     if not choice.through and (choice.stays_leaderless or not result.tidy):
         cause = t"no state is damaged, but no manager has a quorum ({describe_states(play.infos)})"
@@ -285,7 +285,7 @@ def joined(play: Play) -> Plan:
     ignored=["__swarm_later"],
 )
 def repaired(play: Play) -> Plan:
-    """Report each repair at once, because a later step may fail."""
+    """Report the repair of each host at once, because a later step may fail."""
     planned = _planned(play)
     result = Plan()
     repairs = {}

@@ -58,7 +58,7 @@ def add_rescue(result: RepairPlan, play: Play, diagnoses: Diagnoses) -> None:
 
 
 def add_temporary_managers(result: RepairPlan, infos: HostInfos) -> None:
-    """Find the workers that an interrupted rescue has left as managers."""
+    """Plan to demote the workers that an interrupted rescue has left as managers."""
     marked = [node for node in infos[result.choice.through].nodes if rescue.TEMPORARY_MANAGER in node.labels]
     marked_ids = {node.id for node in marked}
     regular = [

@@ -43,7 +43,7 @@ def damaged_swarm(infos: HostInfos, outcomes: t.Mapping[str, Outcome[RepairResul
 
 
 def best_manager(choice: RepairChoice, diagnoses: Diagnoses) -> str:
-    """Return a manager that keeps its node ID and has a whole store, if there is one."""
+    """Return the manager through which the nodes come back: if possible one that keeps its node ID and has a whole store."""
     managers = [host for host, found in diagnoses.items() if found.role == "manager" and host not in choice.rejoin]
     if choice.through and (choice.through in managers or not managers):
         return choice.through

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recreate an archived swarm's services, networks, secrets and configs in another swarm."""
+"""Plan and report the recreation of an archived swarm's services, networks, secrets and configs in another swarm."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def choose(play: Play) -> RecreationPlan:
 
 @PLANNER.phase(required=["__swarm_info", "__swarm_point", "__swarm_specs"])
 def plan(play: Play) -> RecreationPlan:
-    """Choose the manager like choose(), and plan the data of a recovery point."""
+    """Choose the manager that creates the objects, and plan the restore of a recovery point's data."""
     decided = choose(play)
     chosen = chosen_point(play)
     if chosen:
@@ -74,7 +74,7 @@ def _environments(decided: RecreationPlan, outcome: Outcome[BackupInfo]) -> dict
 
 
 def _add_data(decided: RecreationPlan, play: Play, chosen: ChosenPoint) -> None:
-    """Plan the data of the services that are replayed, and let their tasks be placed as if it were there."""
+    """Plan to restore the data of the replayed services, and let their tasks be placed as if that data were there already."""
     point = chosen.point
     options = play.options_for(ReplayOptions)
     infos = recreation.only_swarm(play, _ATTEMPTED).infos
@@ -225,7 +225,7 @@ def _intent(found: BringBackResult, *, start: bool) -> str:
     optional=["__swarm_archive_taken", "__swarm_data_checked", "__swarm_data_outcome"],
 )
 def report(play: Play) -> Plan:
-    """Report the objects, and fail for data that was not restored."""
+    """Report the replayed objects, and fail for data that was not restored."""
     asked = play.outcome("asked", Preview).value
     data = play.required("plan", RecreationPlan).data.outcome(play)
     summary = Plan() if asked and not asked.missing else _object_report(play, data.held_back)

@@ -100,7 +100,7 @@ def plan(play: Play) -> ReportPlan:
 
 @PLANNER.phase(required=["__report_plan"])
 def written(play: Play) -> Plan:
-    """Say where the pages are."""
+    """Report where the status pages were written."""
     if play.check:
         return Plan()
     verdict = []
@@ -234,7 +234,7 @@ def _manager_box(member: NodeHealth) -> ManagerBox:
 
 
 def _readiness(readiness: Readiness, now: float) -> Section:
-    """List the services, the worst first."""
+    """Build the section that says which services would return after the loss of all hosts, the worst first."""
     rows: list[Row] = []
     for service in sorted(
         readiness.services, key=lambda forecast: (not forecast.was_working, -OUTCOMES.index(forecast.outcome))
@@ -285,7 +285,7 @@ def _archives(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview]) 
 
 
 def _backups(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview], now: float, limit: int) -> Section:
-    """List the newest archives below a timeline of the last 30 days."""
+    """Build the section with the newest archives, below a timeline of the last 30 days."""
     timeline = [_mark(days, "tick", f"-{days} d" if days else "now") for days in _TICKS]
     rows: list[Row] = []
     for archive in sorted(_archives(swarm, repositories), key=lambda listed: listed.created, reverse=True):
@@ -306,7 +306,7 @@ def _backups(swarm: SwarmHealth, repositories: t.Sequence[RepositoryOverview], n
 
 
 def _places(repositories: t.Sequence[RepositoryOverview]) -> Section:
-    """List where the recovery points are, and whether each place has the newest complete one."""
+    """Build the section with the repositories, and whether each has the newest complete recovery point."""
     complete = (point.id for overview in repositories for point in overview.points if point.state == "complete")
     expected = max(complete, default="")
     rows: list[Row] = []
@@ -323,7 +323,7 @@ def _places(repositories: t.Sequence[RepositoryOverview]) -> Section:
 
 
 def _data(data: DataHealth) -> Section:
-    """List the volumes and bind mounts, the selected ones first."""
+    """Build the section with the last backup and verification of each volume and bind mount, the selected ones first."""
     rows = [_volume_row(data, volume) for volume in sorted(data.volumes, key=lambda volume: bool(volume.skipped))]
     note = f"The latest complete recovery point is {data.complete_point}."
     if not data.complete_point:

@@ -27,7 +27,7 @@ _ALL = "all"
 
 
 class Standing(enum.Enum):
-    """What becomes of a node."""
+    """Whether the restored swarm admits, replaces or removes a node of the archive."""
 
     LISTED = enum.auto()  #: a host of the inventory is this node, or may be
     UNLISTED = enum.auto()  #: it is admitted, because the user has named it, or the inventory lists no workers
@@ -80,7 +80,7 @@ class Admission:
         return standings
 
     def lines(self, standings: t.Mapping[str, Standing]) -> list[str]:
-        """Describe the decision for the plan."""
+        """Return the plan's lines on the nodes that will be admitted, replaced or removed."""
         nodes: dict[Standing, list[StoredNode]] = {standing: [] for standing in Standing}
         for node in sorted(self.checked.nodes, key=lambda node: (node.hostname, node.id)):
             nodes[standings[node.id]].append(node)

@@ -37,7 +37,7 @@ class RestoreChecks:
     play: Play
 
     def add_refusal(self, restore: RestorePlan, checked: Outcome[RestoreResult]) -> None:
-        """Fail with the obstacles of all hosts, unless the module refused because an earlier run has restored the host."""
+        """Add the dry run's refusal and the unfenced managers to the plan's failures, unless an earlier run has restored the host."""
         host = self.restoration.host
         failure = checked.read_as(RestoreFailure)
         state = failure.error_details.state
@@ -55,7 +55,7 @@ class RestoreChecks:
                     restore.failures.append(str(self._not_fenced(swarm, fence)))
 
     def add_restore(self, restore: RestorePlan, checked: RestoreResult, joins: t.Mapping[str, Role]) -> None:
-        """Describe the restore, with the warnings of revoked credentials. Raises Refused if another manager may be running."""
+        """Add the restore's effects and warnings of revoked credentials to the plan. Raises Refused if another manager may be running."""
         fence = self._fence(checked)
         if fence.reasons:
             raise self._not_fenced(checked, fence)
@@ -94,7 +94,7 @@ class RestoreChecks:
         return state == "manager" or (state in LEADERLESS and not joined.isdisjoint(infos[host].known_managers))
 
     def _fence(self, checked: ArchivedSwarm) -> fencing.Fence:
-        """Check that every other manager is verified as stopped, or declared lost."""
+        """Determine which other managers are verified as stopped, are declared lost, or may still be running."""
         options = self.restoration.options
         host = self.restoration.host
         workers = self.play.latest("swarm_workers_group")
@@ -164,7 +164,7 @@ def _token_lines(play: Play) -> list[str]:
 
 
 def _trust_notice(play: Play, manifest: Manifest | None) -> str:
-    """Mention the archived credentials that stay valid, where nothing shows whether they were revoked."""
+    """Say that the archived credentials stay valid, and how to renew them. Used where nothing shows that they were revoked."""
     kept = "root CA stays" if play.options_for(RestoreOptions).rotate_join_tokens else "root CA and join tokens stay"
     return say.text(t"The archived {kept} valid. If a key or a manager may be compromised, {_renewal(play, manifest)}")
 

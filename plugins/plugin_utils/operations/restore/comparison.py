@@ -140,7 +140,7 @@ def _ambiguous_latest(host: str, fetched: FetchedArchive, infos: HostInfos) -> l
 
 
 def _runs_unrestored(info: HostInfo, cluster_id: str) -> bool:
-    """Whether a host is a running manager of this swarm, and no restore has made it that."""
+    """Whether a host is a running manager of this swarm, with a state that does not come from a restore."""
     return info.state == "manager" and info.cluster_id == cluster_id and not info.state_directory.origin
 
 

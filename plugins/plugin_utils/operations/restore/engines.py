@@ -21,7 +21,7 @@ from .model import ArchiveComparison
 def _engine_changes(
     infos: HostInfos, successors: t.Mapping[str, t.Sequence[str]], manifest: Manifest, point: Point | None
 ) -> t.Iterator[EngineChange]:
-    """Pair each running engine with those of the nodes that its host replaces.
+    """Pair each host's engine with the recorded engines of the nodes that the host replaces.
 
     For a node without a record, the archived manager's version stands in, if the host has a newer major version.
     """
@@ -55,7 +55,7 @@ def _version_lines(changes: t.Iterable[EngineChange]) -> list[str]:
 def add_engines(
     comparison: ArchiveComparison, infos: HostInfos, host: str, manifest: Manifest, chosen: ChosenPoint | None
 ) -> None:
-    """Compare the engines. Without a map of nodes, each new host is compared with the archived manager."""
+    """Add the changes of engine versions to the comparison. Without a map of nodes, new hosts are compared with the archived manager."""
     point = chosen.point if chosen else None
     new_hosts = [name for name, info in infos.items() if name == host or info.state == "inactive"]
     successors = comparison.successors or {name: [manifest.node.id] for name in new_hosts}

@@ -120,7 +120,7 @@ class LateData:
         return late
 
     def resume(self, manager: str) -> None:
-        """Let the run look for services that an interrupted one has stopped, even if no data is left to download."""
+        """Make the run look for services that an interrupted run has stopped, even if no data is left to download."""
         self.steps.setdefault(manager, [])
 
     def _add(self, host: str, manager: str, steps: HostSteps, batch: list[SnapshotStep]) -> None:
@@ -181,7 +181,7 @@ def needed_registries(point: Point) -> set[str]:
 
 
 def first_services(given: t.Iterable[str], point: Point) -> list[str]:
-    """Return the names that restore_first means, in its order. Raises Refused."""
+    """Return the names of the services that restore_first selects, in its order. Raises Refused if an entry matches none."""
     names = []
     for entry in given:
         kind, dummy, pattern = entry.rpartition("/")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Bring the services that were deployed before their late data had arrived back to that data. Pure.
+"""Plan to restart, on their restored data, the services that were deployed before that data had arrived. Pure.
 
 A deployment ends the parking of a service. Its task may then have started on a bind mount, on a recreated volume, or on
 another node. Such a service is stopped and started as restore_data does it. A rerun also starts the services
@@ -46,7 +46,7 @@ class DeploymentsPlan(Plan):
     problems: list[str] = dataclasses.field(default_factory=list)
 
     def add_outcome(self, reports: HostReports, play: Play, hosts: t.Mapping[str, HostSteps]) -> None:
-        """Add what has become of the data and the services."""
+        """Add to the reports whether the late data was moved into place, and whether its services were started again."""
         reports.problems += self.problems
         if not self.starts:
             return
@@ -83,7 +83,7 @@ class _PlacedCopy:
 
     @property
     def is_in_use(self) -> bool:
-        """Whether it is downloaded, and a container keeps it from being moved into place."""
+        """Whether the copy is downloaded, but a container keeps it from being moved into place."""
         return any(data.used_by for data in self.results)
 
     @property
@@ -195,7 +195,7 @@ class _Deployments:
         return steps
 
     def _has_deployed_user(self, placed: _PlacedCopy) -> bool:
-        """Whether a task runs elsewhere, or could start there because its service is no longer parked."""
+        """Whether a task that uses the copy runs on another node, or could start there because its service is no longer parked."""
         for use in placed.copy.uses:
             service = self._swarm.services.get(use.service)
             if service and use.slots and PARKED not in overrides_of(service.spec) and use.service not in self._released:
@@ -211,7 +211,7 @@ class _Deployments:
                     yield f"{use.service}.{replica.slot}", self._swarm.workloads.hostname(replica.node_id)
 
     def _live_restore(self, wanted: t.Sequence[_PlacedCopy]) -> LiveRestore:
-        """Plan for these copies and the other data of their services, so that no task moves without a part. Raises Refused."""
+        """Plan a live restore of these copies and the other data of their services, so no task moves without a part. Raises Refused."""
         users = {name for placed in wanted for name in placed.users}
         related = [placed for placed in self._placed if placed.users & users]
         hosts = {placed.copy.node_id: placed.host for placed in related}

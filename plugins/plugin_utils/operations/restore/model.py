@@ -36,7 +36,7 @@ class Restoration:
 
 @dataclasses.dataclass(kw_only=True)
 class BackupSearch(Plan):
-    """Where a restore that names no archive looks for backups."""
+    """The places in which a restore that names no archive looks for backups."""
 
     wanted: ArchiveSource
     managers: list[str]  #: those whose backup directories are listed
@@ -45,7 +45,7 @@ class BackupSearch(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class RestoreSource(Plan):
-    """The backup that is read."""
+    """The archive or recovery point that a restore reads."""
 
     swarms: list[str]  #: the cluster IDs that it may have; empty for any
     has_point: bool = False  #: whether it is a recovery point
@@ -75,7 +75,7 @@ class RestoreRequest(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class ArchiveComparison(Plan):
-    """How the host relates to the archive."""
+    """How the hosts compare with the archive: what they already run, which nodes they replace, and which data they get."""
 
     cluster_id: str = ANY  #: of the archive
     verify: bool = True  #: false if the host already runs the archived swarm

@@ -87,7 +87,7 @@ def mark(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__restore_info"], compared=["repository"])
 def search(play: Play) -> BackupSearch:
-    """Check that the hosts agree on the data repository, and say where to look if no backup is named."""
+    """Plan where to look for backups if none is named, and check that the hosts agree on the data repository."""
     options = play.options_for(RestoreOptions)
     site = play.shared
     if options.confirmed and not site.swarm_recovery_point:
@@ -106,7 +106,7 @@ def search(play: Play) -> BackupSearch:
     optional=["__restore_local", "__restore_points", "__swarm_places", "__swarm_listed"],
 )
 def source(play: Play) -> RestoreSource:
-    """Decide which backup is read."""
+    """Decide which archive or recovery point is restored: the named one, or else the newest that was found."""
     if play.shared.swarm_archive or play.shared.swarm_recovery_point:
         chosen = RestoreSource(swarms=_lost_swarms(play), has_point=bool(play.shared.swarm_recovery_point))
         if chosen.has_point:
@@ -175,7 +175,7 @@ def _archived_host(play: Play, chosen: ChosenPoint | None) -> str:
 
 
 def _reader(play: Play) -> str:
-    """Return the host whose variables lead to the backups. Raises Refused if it does not answer."""
+    """Return the host whose settings are used to find and read the backups. Raises Refused if it does not answer."""
     subject = _subject(play)
     candidates = [host for host in (*play.members("swarm_managers_group"), *play.hosts) if host in subject]
     answering = [host for host in candidates if host not in play.delegates and not play.infos[host].is_silent]
@@ -209,7 +209,7 @@ def _lost_swarms(play: Play) -> list[str]:
 
 
 def _restoration(play: Play) -> Restoration:
-    """Read the request and the archive. Raises Refused if the host has not read the archive."""
+    """Return which archive is restored on which host. Raises Refused if the host has not read the archive."""
     host = play.required("begin", RestoreRequest).host
     found = play.outcome("archive", BackupInfo).value
     if found is None or not found.archives:
@@ -225,7 +225,7 @@ def _restoration(play: Play) -> Restoration:
     optional=["__restore_source", "__swarm_archive_taken"],
 )
 def compare(play: Play) -> ArchiveComparison:
-    """Check whether the host already is the archived manager, so that there is nothing to restore."""
+    """Compare the archive with the hosts: which nodes they replace, and whether restore_host already is the archived manager."""
     return compare_with_hosts(play, _restoration(play))
 
 
@@ -241,7 +241,7 @@ def compare(play: Play) -> ArchiveComparison:
     ],
 )
 def plan(play: Play) -> RestorePlan:
-    """Check that the archive can be restored, and that no other manager of its swarm can be running."""
+    """Plan the restore, after checking that the archive can be applied and that no other manager of its swarm can be running."""
     restoration = _restoration(play)
     comparison = play.required("compare", ArchiveComparison)
     other_keys = _other_keys(play)
@@ -307,7 +307,7 @@ def plan(play: Play) -> RestorePlan:
 
 
 def _add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) -> None:
-    """Describe the steps that remain for a swarm that already runs on the host."""
+    """Add to the plan the steps that remain for a swarm that already runs on the host."""
     restore.lines += changes
     restore.intent = say.text(
         t"The run will keep the state of {host}, and complete the restore of {say.swarm(restore.cluster_id)}: remove the leftovers "
@@ -316,7 +316,7 @@ def _add_completion(restore: RestorePlan, host: str, changes: t.Sequence[str]) -
 
 
 def _rotation_line(*, applies_archive: bool) -> str:
-    """Announce the rotation with which the run ends."""
+    """Announce the rotation of the unlock key with which the restore ends."""
     condition = "" if applies_archive else " if it is still that of the archive"
     return say.text(
         t"Will rotate the unlock key{condition}, so you must save the escrow again. "
@@ -471,7 +471,7 @@ add_application_check(
     optional=[*REJOIN_OPTIONAL, "__swarm_data_checked", "__swarm_data_outcome", "__swarm_late_outcome"],
 )
 def report(play: Play) -> RestoreReport:
-    """Compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
+    """Report the restore: compare the swarm with the archive, and fail if nodes are missing or expectations are not met."""
     return report_restore(play, _restoration(play))
 
 

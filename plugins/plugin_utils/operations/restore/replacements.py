@@ -50,7 +50,7 @@ def first_manager(play: Play, nodes: t.Sequence[PointNode], cluster_id: str, arc
 
 
 def succession_of(play: Play, host: str, manifest: Manifest, point: Point | None) -> Succession:
-    """Match all nodes. `host` gets the identity of the archived manager, and so must get its data."""
+    """Match each archived node to the host that replaces it. `host` gets the identity of the archived manager, and so its data."""
     archived = manifest.node
     succession = _matched(play, point.nodes if point else nodes_of(manifest), manifest.cluster.id, host)
     if archived.id in succession.given:
@@ -143,7 +143,7 @@ def add_replacements(comparison: ArchiveComparison, play: Play, restoration: Res
 
 
 def _add_merged_nodes(comparison: ArchiveComparison, play: Play, specs: ArchivedSpecs) -> None:
-    """Give a host that replaces several nodes the labels of all. Raises Refused if they conflict."""
+    """Plan to give a host that replaces several nodes the labels of all those nodes. Raises Refused if the labels conflict."""
     for host, node_ids in comparison.successors.items():
         settings = merged_nodes.settings_for(play, host, (node for node in specs.nodes if node.id in node_ids))
         if settings:

@@ -82,7 +82,7 @@ def report_restore(play: Play, restoration: Restoration) -> RestoreReport:
 
 
 def _baseline(restoration: Restoration, result: CompletedRestore | None, view: HostInfo) -> Baseline:
-    """Return what the swarm is compared with. The manifest describes the end of the archive's log, not restore_at."""
+    """Return the objects and nodes that the restored swarm should have. The manifest describes the end of the log, not restore_at."""
     manifest = restoration.archive.manifest
     if manifest is None:
         return Baseline()
@@ -136,7 +136,7 @@ def unstarted(play: Play, data: DataPlan) -> list[str]:
 
 
 def _outcome(source: str, *, applied_archive: bool, was_restored: bool, restored_data: bool) -> str:
-    """Word the outcome that follows "Swarm ID". `was_restored` is whether an earlier run has applied the same archive."""
+    """Word whether the swarm was restored, to follow "Swarm ID". `was_restored`: an earlier run has applied the same archive."""
     if applied_archive or (was_restored and restored_data):
         return f"was restored from {source}"
     return (
@@ -145,7 +145,7 @@ def _outcome(source: str, *, applied_archive: bool, was_restored: bool, restored
 
 
 def _revocation_verdict(restoration: Restoration, restore: RestorePlan) -> t.Iterator[str]:
-    """Say in the verdict what the restored swarm no longer accepts."""
+    """Yield the verdict's lines on the replaced join tokens and the removed nodes."""
     if restoration.options.rotate_join_tokens:
         yield "  Both join tokens are new. Put them into your scripts and host templates."
     if restore.removed_nodes:

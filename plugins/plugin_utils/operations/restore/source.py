@@ -107,7 +107,7 @@ def _add_point(source: RestoreSource, found: _FoundPoint) -> None:
 def newer_archive_warning(
     listings: t.Iterable[PlaceListing], point: Point, origin: StateOrigin | None, now: float
 ) -> str:
-    """Name the newest archive of a point's swarm, if that is newer than the point's own; else return an empty string.
+    """Return a warning if the point's swarm has an archive that is newer than the point's own; else an empty string.
 
     Args:
         origin: Given if an earlier run has restored the point. Archives since then are of the restored swarm.

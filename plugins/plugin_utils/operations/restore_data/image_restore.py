@@ -34,7 +34,7 @@ _IMAGE = re.compile(r"images?/", re.IGNORECASE)
 
 
 def parse_request(values: t.Iterable[t.Any]) -> tuple[list[Selector], list[Selector]]:
-    """Split restore_data into the data, and the services of its entries `image/SERVICE`. Raises Refused."""
+    """Parse restore_data into selectors of data, and selectors of the services in its entries `image/SERVICE`. Raises Refused."""
     texts = list(map(str, parse_list(list(values))))
     data = [text for text in texts if not _IMAGE.match(text)]
     services = [_IMAGE.sub("service/", text) for text in texts if _IMAGE.match(text)]
@@ -51,7 +51,7 @@ def current_image(point: Point, service: Service, node_ids: t.Collection[str]) -
 
 
 class ImageRestore:
-    """Loads images, and gives new tasks to the services that have none running. Methods raise Refused.
+    """Plans to load saved images, and to give new tasks to the services that have none running. Methods raise Refused.
 
     Attributes:
         images: Pairs of a host and what it loads.
@@ -116,7 +116,7 @@ class ImageRestore:
         return saved
 
     def _without_unrequested(self, services: list[Service]) -> list[Service]:
-        """Leave out the images that were saved only by default, if the pattern also matches requested ones. Their services may be broken."""
+        """Drop the services whose image was saved only by default, if the pattern also matches requested images. They may be broken."""
         origins = self._point.image_origins
         names = {service.name for service in services}
         unrequested = {name for name in names & origins.keys() if origins[name].saving == "default"}

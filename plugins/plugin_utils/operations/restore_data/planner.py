@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restore volumes, services or stacks of a running swarm from a recovery point."""
+"""Plan and report the restore of volumes, services or stacks from a recovery point into a running swarm."""
 
 from __future__ import annotations
 
@@ -358,7 +358,7 @@ def _refuse_dumps_of_subpaths(swarm: SwarmData, point: Point, targets: t.Iterabl
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_checked", "__restore_data_users"])
 def ask(play: Play) -> Plan:
-    """Show what the hosts would do, and ask for confirmation."""
+    """Show what the restore would change on each host, and ask for confirmation."""
     planned = play.required("plan", RestoreDataPlan)
     checked = restoring.describe(play, "checked", planned.steps if planned.checks_first else {}, is_done=False)
     checked.failures += _host_failures(play.outcomes("users", DataRestoreResult))
@@ -377,7 +377,7 @@ def ask(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_downloaded", "__restore_data_reserved"])
 def downloaded(play: Play) -> Plan:
-    """Go on only if every host has downloaded all its data, and is reserved for this run."""
+    """Fail the run unless every host has downloaded all its data, and is reserved for this run."""
     planned = play.required("plan", RestoreDataPlan)
     reports = restoring.describe(play, "downloaded", planned.steps, is_done=False)
     failures = reports.failures
@@ -390,14 +390,14 @@ def downloaded(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__restore_data_released"])
 def released(play: Play) -> Plan:
-    """Go on only if no container of any node uses the network storage."""
+    """Fail the run unless every node confirms that none of its containers uses the network storage that will be replaced."""
     failures = _host_failures(play.outcomes("released", DataRestoreResult))
     return Plan(failures=[*failures, _RUN_AGAIN] if failures else [])
 
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_saved"])
 def saved(play: Play) -> Plan:
-    """Go on only if the repository has the current data of all hosts, which will be overwritten."""
+    """Fail the run unless every host has stored the data that will be overwritten in the repository. Say how to undo the restore."""
     if failures := _host_failures(play.outcomes("saved", DataRestoreResult)):
         return Plan(failures=[*failures, _RUN_AGAIN])
     return Plan(lines=_undo_lines(play, "saved"))
@@ -433,7 +433,7 @@ def _last_move(play: Play) -> str:
     ]
 )
 def replaced(play: Play) -> Plan:
-    """Go on to start the tasks only if all data is in place."""
+    """Fail the run before the tasks start, unless all restored data is in place."""
     planned = play.required("plan", RestoreDataPlan)
     stopped = play.outcome("stopped_again", DataServicesResult)
     failures = restoring.describe(play, _last_move(play), planned.steps, is_done=True).failures
@@ -523,7 +523,7 @@ def report(play: Play) -> Plan:
 
 @PLANNER.phase(required=["__restore_data_info", "__restore_data_staged"], ignored=_HOST_SETTINGS)
 def cancel(play: Play) -> CancelPlan:
-    """Decide which data gets its previous content back, and where the stopped services start."""
+    """Plan to cancel an unfinished restore: which data gets its previous content back, and where the stopped services start."""
     swarm = SwarmData(play, recreation.only_swarm(play, ATTEMPTED))
     unfinished = _unfinished(play.outcomes("staged", DataRestoreResult), swarm)
     planned = CancelPlan(point="", services=[], names=[], outcome=unfinished.data_lines(is_done=True))
@@ -571,7 +571,7 @@ def cancel(play: Play) -> CancelPlan:
 
 @PLANNER.phase(required=["__restore_data_reverted"])
 def reverted(play: Play) -> Plan:
-    """Go on to start the tasks only if no data is half replaced."""
+    """Fail the cancellation before the tasks start, unless every host has reverted its half-replaced data."""
     failures = _host_failures(play.outcomes("reverted", DataRestoreResult))
     return Plan(failures=[*failures, "The services stay stopped."] if failures else [])
 
@@ -586,7 +586,7 @@ def _host_failures(outcomes: t.Mapping[str, Outcome[DataRestoreResult]]) -> list
 
 @PLANNER.phase(required=["__restore_data_plan", "__restore_data_discarded", "__swarm_applications"])
 def cancelled(play: Play) -> Plan:
-    """Report which data is in place, and whether the services run."""
+    """Report the cancellation: which data is in place, and whether the services run."""
     planned = play.required("plan", CancelPlan)
     summary = Plan(lines=list(planned.outcome), failures=_host_failures(play.outcomes("discarded", DataRestoreResult)))
     for host, outcome in play.outcomes("discarded", DataRestoreResult).items():

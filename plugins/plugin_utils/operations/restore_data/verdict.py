@@ -20,7 +20,7 @@ HostResults = t.Mapping[str, DataRestoreResult]
 def outcome_sentence(
     moved: HostResults, images: t.Iterable[tuple[str, str]], source: str, failing: t.Sequence[str], *, has_failed: bool
 ) -> str:
-    """Say what was restored, and whether that has helped. `images` has pairs of a host and an image that it has loaded."""
+    """Say what was restored, and which services still fail. `images` has pairs of a host and an image that it has loaded."""
     restored = []
     for host, result in moved.items():
         for data in result.data:
@@ -35,7 +35,7 @@ def outcome_sentence(
 
 
 def failure_clause(failing: t.Sequence[str], *, has_failed: bool, conjunction: str = "but") -> str:
-    """Return the end of a verdict's first sentence. It is empty after a full success."""
+    """Return the verdict's clause that names the failing services, or says that the run has failed. Empty after a full success."""
     if failing:
         return f", {conjunction} {abridged(failing)} {'does' if len(failing) == 1 else 'do'} NOT work"
     return f", {conjunction} the run has FAILED" if has_failed else ""
@@ -52,7 +52,7 @@ def service_lines(started: t.Sequence[str], awaited: t.Container[str]) -> list[s
 
 
 def previous_data_lines(moved: HostResults, steps: t.Mapping[str, HostSteps]) -> t.Iterator[str]:
-    """Say for each host what was set aside, and how to remove it."""
+    """Say for each host which previous data was set aside, and how to remove that data."""
     for host, result in moved.items():
         replaced = [data for data in result.data if data.set_aside]
         for data in replaced:

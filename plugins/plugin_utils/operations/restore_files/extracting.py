@@ -76,7 +76,7 @@ def _host(play: Play, point: Point, copy: Copy, attempted: str) -> str:
 
 
 def _name(point: Point, copy: Copy) -> str:
-    """Return the name for the extracted data.
+    """Return the name of the new directory or volume for the extracted data.
 
     It never equals the name of the live data, even if that is lost, because a task could start on the incomplete files.
     """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""List the files of a copy, or restore them into a directory or a new volume."""
+"""Plan and report the listing of a copy's files, or their restore into a directory or a new volume."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ class _ExtractionFailure:
 
 @PLANNER.phase(required=["__restore_files_point"], compared=["repository"])
 def plan(play: Play) -> FilesPlan:
-    """Plan the extraction.
+    """Plan to extract files of one copy into a directory or a new volume.
 
     Without a source it lists the copies of the point, and without a destination the files of the copy.
     """

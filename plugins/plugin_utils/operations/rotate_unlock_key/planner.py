@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rotate the unlock key of every swarm, or switch autolock, without losing a key.
+"""Plan and report the rotation of every swarm's unlock key, or the switch of autolock, without losing a key.
 
 The current key is stored in the escrow before the change, and the new key right after it. The old key is retired once
 every manager's key file is verified.
@@ -75,7 +75,7 @@ class RetirementPlan(Plan):
 
 @dataclasses.dataclass(frozen=True)
 class SwarmRotationStats:
-    """The public part of a Rotation."""
+    """The outcome of one swarm's rotation, as the statistic shows it."""
 
     cluster_id: str
     host: str | None
@@ -99,7 +99,7 @@ class RotationReport(Plan):
 
 @PLANNER.phase(required=["__rotate_unlock_key_info"])
 def plan(play: Play) -> RotationPlan:
-    """Select the managers that take part."""
+    """Select the managers that take part in each swarm's rotation, and the manager that stores the current key in the escrow."""
     result = RotationPlan()
     for rotation in rotations_of(play):
         swarm = rotation.swarm
@@ -122,7 +122,7 @@ def plan(play: Play) -> RotationPlan:
     ],
 )
 def change(play: Play) -> ChangePlan:
-    """Decide whether to change each key."""
+    """Decide for each swarm whether to rotate its unlock key, switch autolock, or change nothing."""
     result = ChangePlan(copies=[], proofs={})
     for rotation in rotations_of(play):
         if rotation.problem:
@@ -145,7 +145,7 @@ def change(play: Play) -> ChangePlan:
     ignored=["__rotate_unlock_key_made", "__rotate_unlock_key_retired"],
 )
 def ready(play: Play) -> ReadyPlan:
-    """Allow the change in each swarm whose managers all have the current key, and a copy of their key file."""
+    """Allow the key change in each swarm whose managers all have the current key, and a copy of their key file."""
     return ReadyPlan(ready=[str(rotation.swarm.host) for rotation in rotations_of(play) if not rotation.problem])
 
 
@@ -160,7 +160,7 @@ def ready(play: Play) -> ReadyPlan:
     ignored=["__rotate_unlock_key_retired"],
 )
 def retire(play: Play) -> RetirementPlan:
-    """Retire the older keys of each swarm in which every manager has verified the current key."""
+    """Plan to retire the older keys in the escrow, for each swarm in which every manager has verified the current key."""
     steps = {}
     for rotation in rotations_of(play):
         is_verified = not rotation.problem and not rotation.missing
@@ -180,7 +180,7 @@ def retire(play: Play) -> RetirementPlan:
     ],
 )
 def report(play: Play) -> RotationReport:
-    """Report the result for each swarm."""
+    """Report for each swarm how its unlock key has changed, and which managers have verified the key."""
     rotations = {rotation.swarm.cluster_id: rotation for rotation in rotations_of(play)}
 
     def describe(stats: SwarmRotationStats) -> str:
@@ -220,7 +220,7 @@ def _change_warning(rotation: Rotation) -> str:
 
 
 def _warnings(rotation: Rotation, *, check: bool) -> list[str]:
-    """Return what the verdict of a successful rotation does not say."""
+    """Return the warnings of a successful rotation: about absent managers, and a task that failed although the key changed."""
     warnings = [say.warning(rotation.describe_absence())] if rotation.missing and not check else []
     if rotation.change_error:
         warnings.append(_change_warning(rotation))

@@ -20,7 +20,7 @@ class InstalledSchedule(t.NamedTuple):
     arguments: list[str]  #: schedule_arguments
 
     def covers(self, arguments: t.Sequence[str]) -> bool:
-        """Whether it works on all hosts and data that a run with these arguments would, as far as arguments show."""
+        """Whether this schedule covers all hosts and data that a run with these arguments would, as far as arguments show."""
         return _restrictions(self.arguments) in ([], _restrictions(arguments))
 
 
@@ -34,7 +34,7 @@ def _restrictions(arguments: t.Sequence[str]) -> list[str]:
 
 
 def installed_schedules(found: str) -> t.Iterator[InstalledSchedule]:
-    """Parse lines of the form `FILE:COMMAND`. A cron job follows `FILE:#Ansible: NAME`."""
+    """Parse the installed timers and cron jobs from lines of the form `FILE:COMMAND`. A cron job follows `FILE:#Ansible: NAME`."""
     jobs = {}
     for line in found.splitlines():
         path, dummy, text = line.partition(":")

@@ -69,7 +69,7 @@ class Invocation:
         return self.directory if self.user == trial.user and self.reads_own_configuration and has_inventory else ""
 
     def remedy_for(self, trial: ScheduleTrial) -> str:
-        """Return arguments that can be pasted; empty if nothing differs.
+        """Return the -e arguments that make the schedule start Ansible as this run was started; empty if nothing differs.
 
         They apply to every schedule of a play, so they never set schedule_arguments, in which schedules differ.
         """
@@ -93,7 +93,7 @@ class Invocation:
 
 
 def _access_environment() -> dict[str, str]:
-    """Return the access to the vault and the hosts that this run has from its arguments or its environment.
+    """Return environment variables for the vault and host access that this run has from its arguments or its environment.
 
     What it has from ansible.cfg is left out, because the schedule reads that file itself.
     """

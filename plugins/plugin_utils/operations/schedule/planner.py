@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a playbook at fixed times, by a timer of systemd or by cron."""
+"""Plan the systemd timer or cron job that runs a playbook at fixed times."""
 
 from __future__ import annotations
 
@@ -208,7 +208,7 @@ def plan(play: Play) -> SchedulePlan:
 
 @PLANNER.phase(required=["__schedule_plan"], scope=Scope.HOST)
 def host_report(play: Play) -> Plan:
-    """Give the verdict for a host whose tasks have succeeded."""
+    """Return the verdict that a host's schedule was installed or removed, once its tasks have succeeded."""
     (host,) = play.hosts
     return Plan(verdict=[] if play.check else [play.required("plan", SchedulePlan).verdicts[host]])
 
@@ -319,7 +319,7 @@ def _replaced(options: ScheduleOptions, host: _ControlHost) -> InstalledSchedule
 
 
 def _check_replaced(options: ScheduleOptions, host: _ControlHost, *, has_moved: bool) -> t.Iterator[str]:
-    """Warn if the schedule replaces one that does other work. Raises Refused if that has another, existing inventory."""
+    """Warn if the schedule replaces one that does other work. Raises Refused if the replaced one has another, existing inventory."""
     schedule = _replaced(options, host)
     if not schedule:
         return
@@ -399,7 +399,7 @@ def _lock(options: ScheduleOptions) -> str:
 
 
 def _locks_inventory(options: ScheduleOptions, host: _ControlHost) -> bool:
-    """Whether the inventory is locked too. Where an installed schedule does so, runs must go on excluding each other."""
+    """Whether the schedule also locks the inventory file. Where an installed schedule does so, runs must go on excluding each other."""
     if options.lock_inventory is not None:
         return options.lock_inventory
     return any(re.search(rf"--timeout \d+ {re.escape(path)} ", host.locks) for path in _inventory_spellings(options))

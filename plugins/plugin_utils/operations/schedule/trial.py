@@ -82,7 +82,7 @@ class ScheduleTrial:
     def judge(
         self, result: ScheduleTrialResult, given: t.Mapping[str, str], exact_remedy: str = "", caller: str = ""
     ) -> list[str]:
-        """Return the lines of the report. Raises Refused.
+        """Return the report of a successful trial. Raises Refused if the trial shows that the schedule cannot run.
 
         Args:
             result: What the commands have printed.
@@ -172,7 +172,7 @@ class ScheduleTrial:
 
 
 def findings_of(result: ScheduleTrialResult) -> list[PreflightFindings]:
-    """Return what the scheduled run has found for each host."""
+    """Return the preflight's findings for each host, parsed from the output of the trial."""
     return PreflightFindings.in_output(result.preflight.output) if result.preflight else []
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Unlock all locked managers in parallel, and wait for the quorum of each swarm."""
+"""Plan and report the parallel unlock of all locked managers, and the wait for each swarm's quorum."""
 
 from __future__ import annotations
 
@@ -94,7 +94,7 @@ class SwarmStatus:
 
     @property
     def quorum(self) -> QuorumNumbers:
-        """The counts from the manager that reaches the most others."""
+        """The swarm's numbers of managers, as reported by the manager that reaches the most others."""
         known = [status.quorum for status in self.managers.values() if status.quorum.managers]
         return max(known, key=lambda quorum: quorum.reachable or 0, default=QuorumNumbers())
 
@@ -104,7 +104,7 @@ class SwarmStatus:
 
     @property
     def unseen(self) -> int:
-        """How many of its managers may be running outside this run."""
+        """How many of the swarm's managers may be running outside this run."""
         if self.quorum.managers is None:
             return len(self.left_out)
         return min(len(self.left_out), max(0, self.quorum.managers - len(self.managers)))
@@ -176,7 +176,7 @@ def follow_up(play: Play) -> FollowUpPlan:
 
 @PLANNER.phase(required=["__unlock_checked"])
 def complete(play: Play) -> CompletionPlan:
-    """Select the managers on which the check found an unfinished restart."""
+    """Select the managers whose interrupted restart must be completed: they are listed as down, or have containers to start."""
     results = {host: outcome.read_as(EngineResult) for host, outcome in play.outcomes("checked", EngineResult).items()}
     return CompletionPlan(
         hosts=[host for host, result in results.items() if result.healed or _started_containers(result)]

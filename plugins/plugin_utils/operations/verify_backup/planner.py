@@ -233,7 +233,7 @@ def _require_sound_request(play: Play, points: PointVerification) -> None:
 
 
 def _select(play: Play, team: Team) -> dict[str, list[str]]:
-    """Return the archives that each host of a team verifies of those that it has listed. Raises Refused."""
+    """Select, from the listed archives, those that each host of a team verifies. Raises Refused."""
     listings = {}
     for host, outcome in play.outcomes("listed", ArchiveListing).items():
         if host in team.trusted:
@@ -290,7 +290,7 @@ def host_keys(play: Play) -> KeysPlan:
     ]
 )
 def records(play: Play) -> RecordsPlan:
-    """Collect the results for the repository. They decide what a restore would take, and so the readiness."""
+    """Collect the verification results to store in the repository. They decide what a restore would take, and so the readiness."""
     collected = RecordsPlan(records={}, cluster_ids={})
     for team in _concerned(play, Teams(play)):
         points = _point_verification(play, team)
@@ -377,7 +377,7 @@ def _report_team(play: Play, team: Team, levels: t.Mapping[str, str], summary: V
 
 
 def _conclude(summary: VerifyReport, playbook: str) -> None:
-    """Begin the verdict with the result, and name the playbook that replaces a bad backup."""
+    """Begin the verdict with passed or FAILED, and advise a new backup with `playbook` if the verified backup is bad."""
     result = "The verification passed." if summary.archives or summary.data else "Nothing was verified."
     summary.verdict.insert(0, "The verification FAILED." if summary.failures else result)
     has_bad_archive = any(archive.info and archive.info.error == BadArchive.kind for archive in summary.archives)
@@ -437,7 +437,7 @@ def _archive_entries(play: Play, team: Team, points: PointVerification, level: s
 
 
 def _add_part(summary: Plan, outcome: Outcome[ReadPart], *, check: bool) -> None:
-    """Report the part of the whole repository that was read, if any."""
+    """Report the result of reading a part of the whole repository, if a part was read."""
     read = outcome.value
     if read is None:
         if outcome.cause:

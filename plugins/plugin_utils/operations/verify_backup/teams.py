@@ -57,7 +57,7 @@ class Team:
 
 
 class Teams:
-    """The teams of a play. Raises Refused if a worker is named, or if no host may get an archive.
+    """Divides a play's hosts into teams, usually one per swarm. Raises Refused if a worker is named, or no host may get an archive.
 
     Attributes:
         problems: Sentences on the hosts whose swarm is not verified.

@@ -206,7 +206,7 @@ class Trials:
 
 
 def _by_task(mounts: t.Sequence[tuple[Copy, Use]]) -> list[list[tuple[Copy, Use]]]:
-    """Divide the mounts of a service on one node. Its tasks share those whose name does not depend on the task."""
+    """Group the mounts of a service on one node by task. The tasks share the mounts whose name does not depend on the task."""
     shared = []
     own = collections.defaultdict(list)
     for copy, use in mounts:

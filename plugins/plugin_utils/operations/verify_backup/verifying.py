@@ -76,7 +76,7 @@ class CopyVerdict:
 
 
 class PointVerification:
-    """The recovery points that one team verifies."""
+    """Plans the test restores of the recovery points that one team verifies, and collects their results."""
 
     def __init__(self, play: Play, chosen: ChosenPoints, team: Team) -> None:
         self._play = play
@@ -135,7 +135,7 @@ class PointVerification:
 
     @property
     def choices(self) -> list[str]:
-        """What the plan of a restore would say of the copies that are tried."""
+        """The lines that the plan of a restore would print about the tested copies, such as which point each comes from."""
         lines = [say.warning(text) for text in self._gaps(is_exact=False)]
         for chosen in self._chosen.chosen:
             lines += choice_lines(self._play, chosen, self._tried(chosen.point.cluster_id))

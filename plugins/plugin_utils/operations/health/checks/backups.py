@@ -66,7 +66,7 @@ def check_workers(context: Context) -> Findings:
 
 
 def archive_hours(play: Play) -> float:
-    """Return the age limit for a swarm's newest archive, or 0. By default it has one if it is set up for backups."""
+    """Return the age limit in hours for a swarm's newest archive; 0 for none. By default only a swarm set up for backups has one."""
     options = play.options_for(HealthOptions)
     if options.backup_hours is not None:
         return options.backup_hours
@@ -109,7 +109,7 @@ def _unopened_archive(context: Context) -> ArchiveInfo | None:
 
 
 def check_age(created: str, place: str, playbook: str, *, limit: float, now: float) -> Findings:
-    """Check the age of the newest archive, which the given playbook has made. The limit is in hours; 0 disables it."""
+    """Report an archive that is older than `limit` hours; 0 disables the check. The remedy names `playbook`."""
     age = (now - moment(created)) / 3600
     if limit and age > limit:
         what = f"the newest valid archive is {age:.1f} hours old ({place}); the limit is {limit:g} hours"

@@ -26,7 +26,7 @@ _RUNNING = ("manager", "worker")
 
 
 def check_clones(seen: Observation) -> Findings:
-    """Detect clones outside the play. The finding node_id_twice covers clones within it."""
+    """Report nodes that seem to have a clone outside the play. The finding node_id_twice covers clones within the play."""
     twins = _twins(seen)
     for node in seen.nodes:
         info = seen.info_of(node)

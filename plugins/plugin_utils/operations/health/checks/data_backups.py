@@ -52,7 +52,7 @@ def check_readiness(readiness: Readiness, *, is_required: bool) -> Findings:
 
 
 def _unaccepted(kind: str, volumes: t.Iterable[VolumeHealth], accepted: AcceptedFindings) -> t.Iterator[VolumeHealth]:
-    """Return the volumes for which a finding is not accepted, either for their node or for all their services."""
+    """Yield the volumes for which the user has not accepted the finding `kind`, for their node or for all their services."""
     for volume in volumes:
         if not any(accepted.covers(kind, subject) for subject in (volume.hostname, ", ".join(volume.services))):
             yield volume
@@ -114,7 +114,7 @@ def check_copies(backups: SwarmBackups) -> Findings:
 
 
 def check_kept_copies(backups: SwarmBackups) -> Findings:
-    """List the kept copies by volume. The precautions share one finding, because a reboot may cause one for each volume."""
+    """Report the older copies kept after a possible loss. Precautions share one finding, as a reboot may cause one for each volume."""
     ledger = backups.newest.ledger if backups.newest else None
     names = {known.lineage: f"{known.data} of " + say.node(known.hostname) for known in ledger.data} if ledger else {}
     remedy = "If no data is missing, there is nothing to do. Otherwise the plan of quorate.swarm.restore_data offers each copy"

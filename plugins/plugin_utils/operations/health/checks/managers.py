@@ -54,7 +54,7 @@ def former_host(context: Context, node: Node) -> str:
 
 
 def _host_in_other_swarm(context: Context, node: Node) -> str:
-    """Find the host that has the name and address of a node, but is now a node of another swarm."""
+    """Return the host that has the name and address of a node, but is now a node of another swarm; empty if there is none."""
     for host, info in sorted(context.troubles.infos.items()):
         is_elsewhere = info.state in ("manager", "worker") and info.cluster_id not in ("", context.swarm.cluster_id)
         if is_elsewhere and machine_of(info).match(Machine.of(node)) is Match.ADDRESS:

@@ -71,7 +71,7 @@ def _problems(seen: Observation) -> list[Problem]:
 
 
 def _with_advice_to_wait(seen: Observation, problem: Problem) -> Problem:
-    """Begin the remedy with the advice to wait, if the overlay networks may still be forming."""
+    """Return the problem with the advice to wait at the start of its remedy, if the overlay networks may still be forming."""
     started = []
     for host in problem.hosts:
         ports = seen.swarm.infos[host].facts.ports
@@ -110,7 +110,7 @@ def _blocked_ports(seen: Observation, blocked: t.Sequence[Link]) -> Findings:
 
 
 def _by_culprit(links: t.Sequence[Link]) -> list[tuple[LinkEnd, list[Link]]]:
-    """Attribute each failure to the node that takes part in most failures. Of two, a worker is the likelier one."""
+    """Group the failed links by the node that takes part in most of them. In a tie, a worker is the likelier culprit."""
     groups: list[tuple[LinkEnd, list[Link]]] = []
     while links and len(groups) <= _MOST_CULPRITS:
         ends = [end for link in links for end in (link.target, link.source)]

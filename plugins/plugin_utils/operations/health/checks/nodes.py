@@ -41,7 +41,7 @@ def check_workers_queried(context: Context) -> Findings:
 
 
 def check_removed(context: Context) -> Findings:
-    """Report the hosts that still have the state of a removed node. One with a quorum of its own is two_swarms."""
+    """Report the hosts that still have the state of a removed node. A host with its own quorum gets the finding two_swarms instead."""
     listed = {node.id for node in context.nodes}
     for host, info in sorted(context.swarm.infos.items()):
         if listed and info.node_id and info.node_id not in listed and info.state != "manager":

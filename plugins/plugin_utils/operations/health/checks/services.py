@@ -51,7 +51,7 @@ def check_readable(context: Context) -> Findings:
 
 
 def check_global_services(context: Context) -> Findings:
-    """Report the global servers that have lost their last node.
+    """Report the global services, other than jobs, that have lost their last node.
 
     Such a service cannot be scaled to 0, so a drain or an unmet constraint may be deliberate, and is only a warning.
     """

@@ -21,7 +21,7 @@ from .points.verification.lost_copies import with_proven_losses
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class NodeTask:
-    """One task on one host."""
+    """The repository, host and connection of one task that transfers data."""
 
     repository: Repository
     host: str  #: its name in the inventory
@@ -35,7 +35,7 @@ class NodeTask:
 
 
 def run_with_repository(module: str, options: Json, task: NodeTask, execute: Transfer) -> Json:
-    """Return the result of a module, such as `data_restore`. `execute` runs it with all its options. Raises SwarmError."""
+    """Run a module such as `data_restore` through `execute`, with the repository access that it needs. Raises SwarmError."""
     if module == "route_info":
         return _try_route(options, task, execute)
     repository = task.repository

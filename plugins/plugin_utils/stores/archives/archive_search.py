@@ -81,7 +81,7 @@ def variables_for(path: str, host: str) -> dict[str, str]:
 
 
 def places_for(wanted: ArchiveSource, destinations: t.Iterable[CopyDestination], host: str) -> list[ArchiveSource]:
-    """Return the usual place of an archive, followed by the destinations of the backups.
+    """List the places in which to look for an archive: its usual place, then the destinations of the backups.
 
     A destination without a host was written by a manager. The controller tries it too, because a new host may lack restic.
     """
@@ -96,7 +96,7 @@ def places_for(wanted: ArchiveSource, destinations: t.Iterable[CopyDestination],
 
 
 def listings_of(loop: Outcome[ArchiveListing]) -> list[PlaceListing]:
-    """Parse a registered loop over the result of places_for()."""
+    """Return the archive listing of each place, from the registered loop over places_for()."""
     return [PlaceListing.of(item.loop_item(ArchiveSource), item) for item in loop.items]
 
 
@@ -127,7 +127,7 @@ def newest_of_each_swarm(listings: t.Iterable[PlaceListing]) -> dict[str, FoundA
 
 
 def locate(listings: t.Sequence[PlaceListing]) -> tuple[ArchiveSource, list[str]]:
-    """Choose the place of the wanted archive: the first one, or else a destination. Returns the source, and lines on the choice.
+    """Choose the place to fetch the wanted archive from: the usual one, or else a destination. Returns it with report lines.
 
     If no place has it, the source stays the first, whose error says what it has. Raises Refused if `latest` is ambiguous.
     """

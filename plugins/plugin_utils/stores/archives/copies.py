@@ -66,7 +66,7 @@ def parse_copy_entry(copy: t.Any, attempted: str = "use swarm_copies") -> Json:
 
 
 def is_encrypted(entry: t.Mapping[str, t.Any], attempted: str = "use swarm_copies") -> bool:
-    """Whether a parsed entry has not opted out of encryption. Raises Refused."""
+    """Whether a parsed entry of swarm_copies leaves encryption on, which is the default. Raises Refused."""
     try:
         return bool(boolean(entry.get("encrypt", True)))
     except TypeError:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the results that roles/swarm/tasks/copy.yml has registered."""
+"""Read the outcome of copying archives to their destinations, as roles/swarm/tasks/copy.yml has registered it."""
 
 from __future__ import annotations
 

@@ -28,7 +28,7 @@ from .shared_repository import move_repository
 
 @dataclasses.dataclass
 class CopyUpkeep:
-    """What review_archive_copies() has done and found. Each entry is one or more sentences."""
+    """The changes, problems and remaining steps for the destinations of archives. Each entry is one or more sentences."""
 
     changes: list[str] = dataclasses.field(default_factory=list)  #: in check mode, those that it would make
     problems: list[str] = dataclasses.field(default_factory=list)  #: why the next backup would fail
@@ -37,7 +37,7 @@ class CopyUpkeep:
 
 @dataclasses.dataclass(frozen=True)
 class _ControllerDirectory:
-    """An ArchiveDirectory of reencryption.py."""
+    """A directory of archives on the controller, which implements ArchiveDirectory of reencryption.py."""
 
     path: Path
 
@@ -53,7 +53,7 @@ class _ControllerDirectory:
 
 
 def review_archive_copies(settings: Settings, *, check_mode: bool) -> CopyUpkeep:
-    """Move the controller's destinations from former passwords to the current one, and find what is left to do.
+    """Move the controller's archive destinations from former passwords to the current one, and list what the user must still do.
 
     The settings are those of a manager. Raises AnsibleError if a variable cannot be read.
     """

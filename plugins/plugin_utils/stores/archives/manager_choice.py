@@ -22,7 +22,7 @@ from ...framework.planning.swarms import Swarm, describe_states
 
 @dataclasses.dataclass(frozen=True)
 class ManagerChoice:
-    """How one swarm is backed up."""
+    """The manager and the method, hot or cold, that are chosen for the backup of one swarm."""
 
     swarm: Swarm  #: its host is the manager that is backed up, its problem why none is
     method: str = ""  #: `cold` or `hot`
@@ -45,12 +45,12 @@ class _BackupCandidate:
 
     @property
     def is_in_maintenance(self) -> bool:
-        """Whether maintain may restart it at any moment."""
+        """Whether this manager is marked as in maintenance, so that maintain may restart it at any moment."""
         return any(IN_MAINTENANCE in node.labels for node in self.info.nodes if node.id == self.info.node_id)
 
     @property
     def leads_others(self) -> bool:
-        """Whether the API of other managers would hang while it is stopped."""
+        """Whether this manager leads other managers, whose API would hang while it is stopped."""
         return leads_others(self.info)
 
     @property
@@ -81,7 +81,7 @@ def leads_others(info: HostInfo) -> bool:
 
 
 def choose(swarm: Swarm, play: Play) -> ManagerChoice:
-    """Choose the manager and the method. The candidates are the managers that the user has named, or else all."""
+    """Choose the manager to back up, and whether hot or cold. The candidates are those that the user has named, or else all."""
     options = play.options_for(BackupOptions)
     managers = [host for host, info in swarm.infos.items() if info.state == "manager"]
     named = [host for host in options.hosts if host in swarm.infos]
@@ -129,7 +129,7 @@ def _choose_cold(
 
 
 def _objection(candidate: _BackupCandidate, swarm: Swarm, options: BackupOptions, *, has_peer: bool) -> str:
-    """Return why `auto` does not stop a manager; empty when it may."""
+    """Return why the method `auto` must not stop a manager for a cold backup; empty if it may."""
     host = candidate.host
     info = candidate.info
     health = quorum_health(info.nodes)

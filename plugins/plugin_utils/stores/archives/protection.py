@@ -20,7 +20,7 @@ from .encryption import require_pyrage
 
 
 def protected_copy_plan(play: Play, host: str, nodes: t.Iterable[Node] = ()) -> list[CopyDestination]:
-    """Return the destinations for an archive of a host, given the nodes of its swarm if they are known. Raises Refused."""
+    """Return the destinations for a host's archive, or raise Refused if one would expose it. `nodes` are those of its swarm, if known."""
     destinations = copy_plan(play)
     workers = _inventory_workers(play.groups, play.shared.swarm_workers_group, play.shared.swarm_managers_group)
     named = {destination.host for destination in destinations} - {"", "localhost"}
@@ -52,7 +52,7 @@ def require_later_copies(play: Play, hosts: t.Iterable[str]) -> None:
 
 
 def require_protected_copies(settings: Settings) -> None:
-    """Raise Refused if a backup with these settings would refuse its copies."""
+    """Raise Refused if a destination in swarm_copies cannot be encrypted, or would let a worker read its archives."""
     copies = settings.get("swarm_copies")
     groups = settings.variables["groups"]
     workers = _inventory_workers(groups, settings.get("swarm_workers_group"), settings.get("swarm_managers_group"))
@@ -68,7 +68,7 @@ def _inventory_workers(groups: t.Mapping[str, t.Sequence[str]], workers: str, ma
 
 
 def _is_worker(play: Play, host: str, nodes: t.Iterable[Node]) -> bool:
-    """Whether only workers of the swarm have the name or address of a host, whatever its groups are."""
+    """Whether a host is a worker: only worker nodes have its name or address, whatever its inventory groups are."""
     aliases = {host, str(play.inventory(host).ansible_host), play.address_of(host)} - {""}
     return {node.role for node in nodes if aliases & {node.hostname, node.address}} == {"worker"}
 

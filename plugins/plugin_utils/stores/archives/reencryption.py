@@ -22,10 +22,10 @@ class ArchiveDirectory(t.Protocol):
     """A directory of archives on any host. The methods raise SwarmError."""
 
     def fetch(self, name: str, folder: Path) -> Path:
-        """Return a file of the controller with the content of an archive. The folder is for a temporary one."""
+        """Make an archive available on the controller, and return its path. A temporary copy goes into `folder`."""
 
     def replace(self, archive: Path) -> None:
-        """Replace the archive of the same name at once, after the new file has been read back."""
+        """Atomically replace the stored archive of the same name with this file, after the new copy has been read back."""
 
     def record_same_password(self, names: t.Sequence[str]) -> None:
         """Record that these archives have the same password."""
@@ -91,7 +91,7 @@ def _move(directory: ArchiveDirectory, name: str, passwords: t.Sequence[str], ch
 
 
 def describe_left(place: str, left: t.Mapping[str, str]) -> list[str]:
-    """Name the archives of a place that were not moved, in one instruction for each cause."""
+    """Return instructions to keep the former passwords for the archives that could not be re-encrypted, one for each cause."""
     sentences = []
     for cause in dict.fromkeys(left.values()):
         names = [name for name in left if left[name] == cause]

@@ -34,7 +34,7 @@ class SetupReview:
 
 
 def review_setup(settings: Settings, *, check_mode: bool) -> SetupReview:
-    """Review every destination of backups. One that fails does not hide the others."""
+    """Check all backup destinations, apply a password change, and list what the user must do. One failure hides no other."""
     archives = review_archive_copies(settings, check_mode=check_mode)
     review = SetupReview(archives.to_do, archives.changes, changed=bool(archives.changes))
     problems = archives.problems

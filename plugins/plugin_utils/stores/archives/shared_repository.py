@@ -24,7 +24,7 @@ from .encryption import known_passwords
 def reading_options(
     source: t.Any, settings: Settings, is_controller: bool, attempted: str = "use swarm_copies"
 ) -> Json:
-    """Return source_options(), with the password that opens a repository which has none of its own. Raises Refused."""
+    """Return the options of swarm_archive_fetch for a source, adding the backup password if it has none. Raises Refused."""
     options = source_options(source, attempted)
     entry = parse_copy_entry(source, attempted)
     passwords = known_passwords(settings) if shares_password(entry) else []

@@ -50,7 +50,7 @@ def decrypt_archive(archive: Path, identity: str, settings: Settings) -> Path:
 
 @contextlib.contextmanager
 def _once(target: Path, passwords: t.Sequence[str]) -> t.Iterator[bool]:
-    """Yield whether the block must make a file, because the run has not made it with these passwords yet."""
+    """Guard a block that creates a file: yield False if this run has already created the file with these passwords."""
     marker = target.with_name(f".{target.name}.made")
     digest = hashlib.sha256(repr([target, *map(str, passwords)]).encode()).hexdigest()
     yield not marker.exists() or marker.read_text() != digest

@@ -169,7 +169,7 @@ def _verification_samples(archive: VerifiedArchive, level: str, now: float) -> t
 
 
 def render(kind: str, cluster_id: str, samples: t.Iterable[Sample]) -> MetricsFile:
-    """Format the samples of one swarm. Samples without a value are left out."""
+    """Format the samples of one swarm as a Prometheus text file. Samples without a value are left out."""
     families: dict[str, list[str]] = {}
     for name, labels, value in samples:
         if value is None:

@@ -15,7 +15,7 @@ from .metrics import MetricsFile
 
 @dataclasses.dataclass(frozen=True)
 class MetricsPlace:
-    """One call of swarm_metrics in roles/swarm/tasks/metrics.yml."""
+    """A host and a directory with the metrics files to write there: one call of swarm_metrics in roles/swarm/tasks/metrics.yml."""
 
     host: str
     directory: str
@@ -28,7 +28,7 @@ class ReportWithMetrics(Plan):
     metrics_places: list[MetricsPlace] = dataclasses.field(default_factory=list)
 
     def add_metrics(self, site: SwarmOptions, files: t.Iterable[MetricsFile]) -> None:
-        """Add the files of a swarm, if its settings name a directory for them."""
+        """Add a swarm's metrics files to the report, if its settings name a directory for them."""
         if not site.swarm_metrics_directory:
             return
         place = MetricsPlace(site.swarm_metrics_host, site.swarm_metrics_directory)

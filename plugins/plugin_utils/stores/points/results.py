@@ -16,7 +16,7 @@ from .point.verification_record import Verified
 
 @dataclasses.dataclass(frozen=True)
 class RepositorySummary:
-    """What a report says of a repository."""
+    """The facts on a repository that reports print."""
 
     label: str = ""
     directory: str = ""  #: on the controller; empty for a remote backend
@@ -74,7 +74,7 @@ class StoredPoint:
 
 @dataclasses.dataclass
 class CopyOutcome:
-    """What one run has done in one entry of swarm_data_copies."""
+    """The points that one run has copied to, and removed from, one secondary repository."""
 
     place: RepositorySummary
     is_created: bool = False
@@ -94,7 +94,7 @@ class CopiedPoints:
 
 @dataclasses.dataclass(frozen=True)
 class ReadPart:
-    """A part of the whole repository that was read."""
+    """The result of reading one part of a repository's data to verify it."""
 
     repository: str
     part: int  #: from 1
@@ -160,7 +160,7 @@ class RecordedResults:
 
 @dataclasses.dataclass(frozen=True)
 class SwarmBackups:
-    """What the repository has of one swarm."""
+    """The recovery points, verifications and problems of one swarm in a repository."""
 
     points: list[Point]  #: what `latest` can restore by name, and then the newest complete one if that is another
     verified: list[Verified]

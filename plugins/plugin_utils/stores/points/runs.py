@@ -21,7 +21,7 @@ from ...framework.planning.host_info import HostInfos
 
 @dataclasses.dataclass(frozen=True)
 class Run:
-    """The option run of swarm_data_backup and swarm_data_restore."""
+    """The identity of a playbook run in the data locks: the option run of swarm_data_backup and swarm_data_restore."""
 
     id: str
     operation: str
@@ -30,7 +30,7 @@ class Run:
 
 
 def this_run(operation: str, infos: HostInfos) -> Run:
-    """Describe this run, which takes over the locks of runs that have ended. Its ID is that of the process ansible-playbook."""
+    """Identify this run for the data locks, and name the ended runs whose locks it takes over. Its ID has the PID of ansible-playbook."""
     process = multiprocessing.parent_process() or multiprocessing.current_process()
     ended = sorted({holder.id for holder in _holders(infos).values() if _has_ended(holder.id)})
     controller = f"process {process.pid} on {socket.gethostname()}"

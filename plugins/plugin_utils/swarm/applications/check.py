@@ -91,7 +91,7 @@ class ApplicationComparison:
     expected: Expected
 
     def judged(self, unproven: t.Collection[Task] = ()) -> list[JudgedProblem]:
-        """Return every problem, failures first."""
+        """Return every problem of the applications with the decision whether it fails the run, failures first."""
         found = [*find_problems(self.now, unproven), *self._absent_services()]
         if self.before:
             known = {problem.key for problem in found}
@@ -210,7 +210,7 @@ class ApplicationComparison:
 
     @functools.cached_property
     def _running_before(self) -> dict[str, int]:
-        """The number of running tasks of each service."""
+        """The number of running tasks of each service before the operation."""
         services = self.before.swarm.view.facts.services if self.before else None
         return {service.name: service.running or 0 for service in services or () if not service.is_job}
 

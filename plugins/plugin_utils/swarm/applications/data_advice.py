@@ -106,12 +106,12 @@ class DataService:
 
     @property
     def homes(self) -> list[str]:
-        """The IDs of the nodes that are known to have its data."""
+        """The IDs of the nodes that are known to have the service's data."""
         return sorted({task.home for task in self.tasks if task.home})
 
     @property
     def exists(self) -> bool:
-        """Whether any node has data of it."""
+        """Whether any node has data of the service."""
         return any(task.home or task.candidates for task in self.tasks)
 
     @property
@@ -151,7 +151,7 @@ class DataService:
         return list(dict.fromkeys([*kept, f"node.id=={self.homes[0]}"]))
 
     def obstacles(self, *, may_repin: bool = False) -> list[str]:
-        """Say why the nodes with its data cannot run its tasks, and what to do. Empty if they can."""
+        """Say why the nodes with the service's data cannot run its tasks, and what to do. Empty if they can."""
         found = [self._unavailable(node_id) for node_id in self.homes]
         if not (may_repin and self.repinned()):
             found += [self._excluded(node_id) for node_id in self.homes]
@@ -194,7 +194,7 @@ class DataService:
         )
 
     def _missing_labels(self, node: Node, unmet: t.Sequence[str]) -> dict[str, str]:
-        """Return the labels that satisfy these constraints, unless there are none or they would evict other tasks."""
+        """Return the node labels that would satisfy these constraints; empty if labels cannot, or would evict other tasks."""
         matches = [match for match in map(_LABEL.fullmatch, unmet) if match]
         labels = {match[1]: match[2] for match in matches}
         if len(labels) < len(unmet):

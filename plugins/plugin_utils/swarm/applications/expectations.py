@@ -15,7 +15,7 @@ from .check import Expected
 
 
 def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: t.Callable[[Play], bool]) -> Expected:
-    """Expect the swarms of these nodes to work as before, but for the tasks that have nowhere to go.
+    """Return what the application check expects after a drain: all works as before, except the tasks that have nowhere to go.
 
     Only the module that drains knows whether the other nodes have room, so `allow_stranded` excuses all that had to move.
     """
@@ -34,7 +34,7 @@ def after_drain(play: Play, node_ids: t.Collection[str], *, allow_stranded: t.Ca
 
 
 def compared_with_health(play: Play, first: str, again: str) -> Expected:
-    """Compare with what the health checks saw: the result `first`, or `again` of the hosts that were asked twice."""
+    """Expect the applications to work as the health checks saw them: in the result `first`, or `again` for hosts asked twice."""
     repeated = {host: info.raw for host, info in play.host_infos(again).items() if not info.is_silent}
     play.register("before", {**play.task_results[first], **repeated})
     return Expected(before="before")

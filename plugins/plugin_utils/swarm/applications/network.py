@@ -71,7 +71,7 @@ def is_in_use(infos: HostInfos) -> bool:
 
 
 def was_sound(problem: Problem, before: Observation) -> bool:
-    """Whether a test before the operation showed that the cause of a problem was absent. A task that moves to a host only reveals its faults."""
+    """Whether a test before the operation showed a problem's cause to be absent. A task that moves to a host only reveals its faults."""
     views = [view for view in Views(before.swarm.infos).all if view.host in problem.hosts]
     if problem.kind == IPVS_MISSING:
         return any(view.overlay.ipvs for view in views)

@@ -14,7 +14,7 @@ from ...framework.planning.host_info import HostInfo, HostInfos
 
 
 def proves_open_port(networks: t.Iterable[OverlayNetwork], address: str) -> bool:
-    """Whether a node has answered on one of these networks. They share one port, which an encrypted one hides in ESP."""
+    """Whether the data path port of an address has answered on an unencrypted network. All share that port; encryption hides it in ESP."""
     paths = (path for network in networks if not network.encrypted for path in network.paths or ())
     return any(path.address == address and path.largest for path in paths)
 
@@ -65,7 +65,7 @@ class Split:
 
 
 class Views:
-    """The hosts that have reported, with managers first and then those with most peers."""
+    """The overlay network views of all hosts that have reported, with managers first and then those with most peers."""
 
     def __init__(self, infos: HostInfos) -> None:
         views = [View(host, info, info.facts.overlay) for host, info in infos.items() if info.facts.overlay]

@@ -51,7 +51,7 @@ class Observation:
 
     @property
     def applications(self) -> ApplicationsInfo | None:
-        """What the API host reported. None without a leader."""
+        """The application facts that the API host reported. None without a leader."""
         return self.swarm.view.facts.applications
 
     @functools.cached_property
@@ -105,7 +105,7 @@ class Observation:
         return set(eligible_nodes(self.workloads.places, spec))
 
     def abandoned(self, service_id: str) -> list[Task]:
-        """Return the ended tasks of a server that should have a successor, and get none because of its restart policy."""
+        """Return the ended tasks of a server that should be replaced, and are not because of its restart policy."""
         spec = self.specs.get(service_id)
         if spec is None or service_id in self.workloads.jobs:
             return []

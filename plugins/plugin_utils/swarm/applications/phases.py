@@ -32,7 +32,7 @@ _MOST_NAMES = 10
 
 @dataclasses.dataclass(frozen=True)
 class Wait:
-    """What the API host of a swarm waits for."""
+    """The services and tasks that the API host of a swarm waits for before the second inspection."""
 
     services: list[str]  #: IDs
     ended_tasks: list[str]
@@ -43,7 +43,7 @@ class Wait:
 
 @dataclasses.dataclass(frozen=True)
 class Reported:
-    """A problem in the statistics."""
+    """An application problem, as the statistics list it."""
 
     cluster_id: str
     kind: str
@@ -82,7 +82,7 @@ def add_application_check(
     optional: t.Sequence[str] = (),
     names: tuple[str, str] = ("applications", "applications_again"),
 ) -> None:
-    """Give a planner the two phases of the check: one before the wait, and one after it.
+    """Add the two phases of the application check to a planner: one before the wait, and one after it.
 
     Args:
         expect: Says what the operation promises beyond making nothing worse.
@@ -102,7 +102,7 @@ def add_application_check(
 
 
 def decide(play: Play, expected: Expected, *, may_wait: bool) -> ApplicationsPlan:
-    """Judge the applications or, if anything fails or has only just started, ask for a wait."""
+    """Report the problems of the applications, or plan a wait first if anything fails or has only just started."""
     if play.check:
         return ApplicationsPlan()
     infos = play.host_infos("now_running")
@@ -242,7 +242,7 @@ def _warning_lines(judged: t.Sequence[JudgedProblem], expected: Expected) -> lis
     """Return the warnings: a line for each new problem, and one for all old ones. Accepted problems need -v."""
 
     def is_old(judgement: JudgedProblem) -> bool:
-        """Whether it was there before the run. What an outage has done to a service is still news."""
+        """Whether a problem existed before the run. What an outage has done to a service is still news."""
         return judgement.reason == AS_BEFORE and not (expected.follows_outage and judgement.problem.service)
 
     def lines_of(selected: t.Iterable[JudgedProblem]) -> list[str]:

@@ -14,7 +14,7 @@ from .observation import Observation
 
 
 def misplaced_readers(seen: Observation, paths: t.Iterable[ReadPath]) -> t.Iterator[str]:
-    """Yield a failure for each task that runs on another host."""
+    """Yield a failure for each task that reads a restored path on a host that did not get it."""
     declared = [*seen.play.shared.swarm_shared_volumes, *seen.play.shared.swarm_disposable_volumes]
     for read in paths:
         for task in () if is_named(read.path, declared) else seen.workloads.tasks:

@@ -28,7 +28,7 @@ from .task_remedies import LIST_TASKS
 
 @dataclasses.dataclass(frozen=True)
 class Restart:
-    """An item of the option services of swarm_restart_tasks."""
+    """A service to restart: an item of the option services of swarm_restart_tasks."""
 
     id: str
     node: str = ""  #: the ID of the node with its data, if it has any

@@ -95,7 +95,7 @@ def _describe_overlap(seen: Observation, problem: TaskProblem) -> str:
 
 
 def remedy(seen: Observation, service: ServiceInfo, problem: TaskProblem | None) -> str:
-    """Return what to do about the most frequent problem. Words in capitals are for the operator to fill in."""
+    """Return the remedy for the most frequent problem of a service's tasks. Words in capitals are for the operator to fill in."""
     labels = seen.specs.get(service.id, {}).get("Labels") or {}
     data = DataService.of(seen, service.id)
     if PARKED in labels:
@@ -168,7 +168,7 @@ def _waits_for_old_task(service: ServiceInfo, problem: TaskProblem) -> bool:
 
 
 def _hidden_images(seen: Observation, hosts: t.Iterable[str]) -> str:
-    """Name the first host whose engine has switched its image store, as after a downgrade from 29. Empty if none has."""
+    """Return a hint if a host's images are hidden by a switch of the image store, as after a downgrade from 29; else empty."""
     for host in hosts:
         if store := seen.swarm.infos[host].facts.engine.unused_image_store:
             value = "true" if store == "containerd" else "false"
@@ -181,7 +181,7 @@ def _hidden_images(seen: Observation, hosts: t.Iterable[str]) -> str:
 
 
 def _is_overlooked(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> bool:
-    """Whether the scheduler last reported an unavailable node, although a node has capacity now."""
+    """Whether Swarm overlooks a pending task: it last reported an unavailable node, although a node has capacity now."""
     if problem.state != "pending" or "not available for new tasks" not in problem.error:
         return False
     if re.search("port already in use|insufficient resources|missing plugin", problem.error):

@@ -14,7 +14,7 @@ from ....module_utils.engine.services.task_errors import MISSING_IMAGE
 
 @dataclasses.dataclass(frozen=True)
 class Remedy:
-    """What to do about a cause. `{update}` is docker service update, with a pin if the service has local data."""
+    """The advice and the command for one cause of failing tasks. `{update}` is docker service update, with a pin for local data."""
 
     text: str
     command: str = ""  #: follows the text after `lead`

@@ -29,7 +29,7 @@ _LISTED_PROTOCOLS = ("tcp", "udp")
 
 
 def problems(seen: Observation, unproven: t.Collection[Task] = ()) -> list[Problem]:
-    """Return the problems of the services. The tasks in `unproven` do not count as running."""
+    """Return the services' missing tasks and closed ports as problems. The tasks in `unproven` do not count as running."""
     return [*_missing_tasks(seen, unproven), *_closed_ports(seen), *_missing_host_ports(seen)]
 
 

@@ -25,7 +25,7 @@ _LONG_RUN = 300
 
 
 def unclear_exits(seen: Observation) -> t.Iterator[Problem]:
-    """Find the ended services of which only their owner knows whether they should run.
+    """Find the services that exited with status 0, and may be finished jobs or servers that are down.
 
     The restart condition `none` declares a one-shot job, unless the task has run for long. A restart of the engine removes
     the container of an ended task, and gives the task a later time. That time counts only if data of its own is at stake.

@@ -168,7 +168,7 @@ class SwarmHealth(SwarmSummary):
 
     @property
     def restore_window(self) -> str:
-        """The restore window as a sentence. Empty if unknown."""
+        """A sentence on the period to which a restore can go back. Empty if unknown."""
         if not self.reaches_back_to or self.newest_archive is None:
             return ""
         return (

@@ -136,7 +136,7 @@ def _may_start_on(layout: TaskLayout, name: str, place: SchedulerNode) -> bool:
 
 
 def _ties(layout: TaskLayout, slot: ServiceSlot, node_id: str) -> set[LocalData]:
-    """Return the data of a slot, and its disposable volumes: they may have the socket by which another task reaches it."""
+    """Return the data that ties other tasks to a slot, including disposable volumes, which may have a socket that they use."""
     volumes = (mount for mount in layout.mounts_of(slot, node_id) if mount.kind == "volume")
     shared = layout.swarm.workloads.policy.shared
     local = (volume for volume in volumes if layout.path_of(volume, node_id) and not is_named(volume.source, shared))
@@ -144,7 +144,7 @@ def _ties(layout: TaskLayout, slot: ServiceSlot, node_id: str) -> set[LocalData]
 
 
 def require_movable(layout: TaskLayout, group: MoveGroup, *, bind_mounts: bool) -> None:
-    """Refuse a group that no target could take."""
+    """Raise Refused if a group cannot be moved to any node, because of its data or the state of its services."""
     for data in group.data:
         if "{{" in data.source:
             raise Refused(group.attempted, f"the template in {data} is not supported", "Use a fixed or a per-slot name")

@@ -34,7 +34,7 @@ class ServiceSlot(t.NamedTuple):
 
 
 class TaskLayout:
-    """The replicated services of a swarm, by name.
+    """Where the tasks of a swarm's replicated services are, now and after the planned moves, by service name.
 
     Attributes:
         specs: As the user wrote them.
@@ -150,7 +150,7 @@ class TaskLayout:
             self.moved.add(service.name)
 
     def workloads(self) -> Workloads:
-        """Return the swarm with the specs and the tasks of the moved services as they will be."""
+        """Return the swarm's workloads as they will be after the moves so far."""
         now = self.swarm.workloads
         names = {self.swarm.services[name].facts.id: name for name in sorted(self.moved)}
         services: list[Json] = [

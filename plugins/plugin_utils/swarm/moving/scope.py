@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decide which groups a request moves, after the unfinished move of an earlier run. Pure."""
+"""Decide which groups of tasks and data a request moves, after the unfinished move of an earlier run. Pure."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .request import MoveRequest, node_named
 
 
 class MoveScope:
-    """The groups that a request moves.
+    """The groups of tasks and data that a request moves.
 
     Raises Refused.
 
@@ -127,7 +127,7 @@ class MoveScope:
         return sorted({name for later in self.groups[self.groups.index(group) + 1 :] for name in later.services})
 
     def left_out(self) -> list[str]:
-        """Return the services that the run of the unfinished move was to move next, and that this run does not move."""
+        """Return the services that an interrupted run had queued to move next, and that this run does not move."""
         planned = {name for group in self.groups for name in group.services}
         queued = self.unfinished.queued if self.unfinished else []
         return [name for name in queued if name in self.layout.specs and name not in planned]

@@ -61,7 +61,7 @@ class MoveStep:
 def step_of(
     layout: TaskLayout, move: Move, *, cancels: bool = False, discards_writes: bool = False, lost: t.Sequence[str] = ()
 ) -> MoveStep:
-    """Build the step for one move.
+    """Plan how one move starts, continues or is cancelled, and on which hosts.
 
     Raises Refused if a node that is needed does not answer, or a cancellation would drop the current data.
     """

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the node that gets each group, from the rules of the scheduler and from what the hosts have found. Pure."""
+"""Choose the target node of each group that moves, from the rules of the scheduler and from what the hosts have found. Pure."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _MOST_NODES = 10
 
 @dataclasses.dataclass
 class Inquiry:
-    """The options of swarm_data_move for the inspection of one host."""
+    """What one host must inspect before a move: the options of swarm_data_move."""
 
     private_paths: list[str]
     data: list[Json] = dataclasses.field(default_factory=list)
@@ -48,7 +48,7 @@ class Inquiry:
 
 @dataclasses.dataclass(frozen=True)
 class TargetChoice:
-    """A move, with the facts for its plan."""
+    """A move to the chosen target, with the sizes of its data and the content that it replaces."""
 
     move: Move
     sizes: list[int]  #: of its data

@@ -44,7 +44,7 @@ _BUILT_IN = {"default-runtime": "runc", "log-driver": "json-file"}
 
 @dataclasses.dataclass(frozen=True)
 class EngineChange:
-    """A host that runs the services of a node on another engine."""
+    """The former and the next engine setup of a host that runs a node's services."""
 
     host: str
     node_id: str
@@ -84,7 +84,7 @@ def after_upgrade(old: EngineSetup, version: str) -> EngineSetup:
 
 
 def engine_warnings(changes: t.Iterable[EngineChange], uses: t.Mapping[str, EngineUse] | None) -> list[str]:
-    """Return one warning for each difference, with all hosts that have it. `uses` is None if the services are unknown."""
+    """Return a warning for each difference between former and next engines, with its hosts. `uses` is None if services are unknown."""
     hosts = collections.defaultdict(set)
     services = collections.defaultdict(set)
     for change in changes:
@@ -241,7 +241,7 @@ _NEEDS_ENTRY: dict[str, t.Callable[[str, EngineUse], bool]] = {
 
 
 def _entries(name: str, old: t.Mapping[str, t.Any], new: t.Mapping[str, t.Any]) -> _EngineDifference | None:
-    """Report the missing entries of a list. NAME=VALUE is compared by name: GPUs differ in IDs, and dockerd refuses a second value."""
+    """Report the entries that a daemon.json list has lost. NAME=VALUE counts by name: GPU IDs differ, and dockerd refuses two values."""
     present = new.get(name, [])
     missing = [entry for entry in old.get(name, ()) if _key(entry) not in map(_key, present)]
     if not missing:

@@ -35,7 +35,7 @@ NodeDocument = t.Mapping[str, t.Any]
 
 @dataclasses.dataclass
 class Join:
-    """How a host joins its swarm."""
+    """The plan for one host's join: its step, the nodes whose tasks are held, and its lines."""
 
     step: JoinStep
     holds: list[HeldNode]  #: applied before the host leaves
@@ -53,7 +53,7 @@ def plan_join(
     attempted: str,
     removed: t.Sequence[NodeDocument] = (),
 ) -> Join:
-    """Plan a join, or the rest of one that was interrupted.
+    """Plan how a host joins a swarm, or finishes a join that was interrupted.
 
     Args:
         play: The play.
@@ -140,7 +140,7 @@ def _holds(workloads: Workloads, impact: Impact) -> list[HeldNode]:
 
 
 def predecessor(info: HostInfo, view: HostInfo, removed: t.Sequence[NodeDocument]) -> Node | None:
-    """Return the first removed node of this host's name with labels or an availability to pass on, unless the host has its own."""
+    """Return the first removed node of this host's name whose labels or availability the host inherits; None if it has its own."""
 
     def is_configured(node: Node) -> bool:
         return bool(node.labels) or node.availability != "active"

@@ -50,7 +50,7 @@ def temporary_address(info: HostInfo) -> str:
 
 
 def lacks_raft_address(info: HostInfo, declared: str = "") -> bool:
-    """Whether the recorded address does not lead to the host."""
+    """Whether the Raft address in a host's state directory no longer leads to that host."""
     return kind_of(info, recorded_address(info), declared) == "none"
 
 
@@ -60,7 +60,7 @@ def is_at_own_address(info: HostInfo, declared: str = "") -> bool:
 
 
 def own_address(info: HostInfo, *, wanted: str, near: str) -> str:
-    """Choose the static address under which a host joins: the one that the inventory wants, or as OwnAddresses.choose() does.
+    """Choose the static address at which a host joins: the inventory's, else its only one, or the only one in the subnet of `near`.
 
     Empty when there is none, or no reason to choose one of several.
     """

@@ -16,7 +16,7 @@ from ...framework.planning.plan import NO_ANSWER, Plan, Play
 
 @dataclasses.dataclass
 class JoinStep:
-    """How one host joins."""
+    """The options for one host's join in join.yml."""
 
     rejoin: bool  #: whether it leaves first
     replaces: list[str]  #: IDs of its former nodes

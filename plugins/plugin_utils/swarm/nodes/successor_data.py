@@ -26,7 +26,7 @@ _OVERRIDES = say.text(
 def check_data(
     host: str, info: HostInfo, workloads: Workloads, former: SchedulerNode, *, is_same_host: bool, attempted: str
 ) -> list[str]:
-    """Refuse a successor on which tasks of the former node would start empty, or name them if that is allowed."""
+    """Refuse a joining host on which tasks of the former node would start without data, or name them if that is allowed."""
     volumes = info.facts.volumes
     if is_same_host:
         causes = [
@@ -58,13 +58,13 @@ def _storage_of(info: HostInfo) -> HostStorage:
 
 
 def _is_in_place(info: HostInfo, data: LocalData) -> bool:
-    """Whether the subset storage shows this data, such as a restored directory. That says nothing about other data."""
+    """Whether the subset storage shows this volume or path on the host, as after a restore. That says nothing about other data."""
     storage = info.facts.storage
     return bool(storage and storage.holds(data) and not storage.is_undecided(data))
 
 
 def check_inherited_data(host: str, info: HostInfo, workloads: Workloads, gone: Node, *, attempted: str) -> list[str]:
-    """Check the tasks that the labels of a removed node would attract, assuming the platform of a remaining node."""
+    """Check that a host has the data of the tasks that a removed node's labels would attract, assuming a remaining node's platform."""
     if not workloads.places:
         return []
     place = workloads.places[0].with_node(gone)

@@ -15,7 +15,7 @@ from ...framework.planning.lines import detail
 
 
 def announcements(lines: t.Iterable[str], *, is_check_mode: bool) -> list[str]:
-    """Hide what a run will do if it does so at once, and then has a verdict. Warnings stay visible."""
+    """Turn the lines that announce steps into details (-v), unless in check mode: the run ends with a verdict. Warnings stay visible."""
     return [line if is_check_mode or severity_of(line) is not Severity.INFO else detail(line) for line in lines]
 
 
@@ -27,5 +27,5 @@ def short_name(node: Node, nodes: t.Iterable[Node], host: str = "") -> str:
 
 
 def counted_were(number: int, noun: str) -> str:
-    """Return "1 node was" or "2 nodes were"."""
+    """Return a count with its noun and verb, such as "1 node was" or "2 nodes were"."""
     return f"{counted(number, noun)} {'was' if number == 1 else 'were'}"

@@ -21,7 +21,7 @@ _NOT_VOTING = ("inactive", "daemon_down", "worker", "unreachable", "failed")
 
 
 def plan_engine_starts(infos: HostInfos, swarm: Swarm, *, skip: t.Container[str] = ()) -> WakePlan:
-    """Plan the starts and unlocks in one swarm.
+    """Plan which engines of one swarm are started, and which managers are unlocked.
 
     A manager that was dropped from the quorum stays stopped if its log may be ahead, as after a restore, because it would
     disrupt the others. If no running manager can tell, all are started.
@@ -73,7 +73,7 @@ def _is_worker(info: HostInfo) -> bool:
 
 
 def _safe_to_start(infos: HostInfos, swarm: Swarm) -> set[str]:
-    """Return the node IDs of the quorum's members, and of dropped managers whose log is not ahead.
+    """Return the node IDs of the managers that are safe to start: the quorum's members, and dropped ones whose log is not ahead.
 
     One that knows no current manager's address would never learn that it was dropped, and could elect a leader with others.
     """

@@ -43,7 +43,7 @@ class KnownNode:
 
 @dataclasses.dataclass
 class Fence:
-    """The result of the check."""
+    """Which other managers are stopped, running or declared lost, and the reasons that block a takeover."""
 
     reasons: list[str] = dataclasses.field(default_factory=list)  #: why the takeover is unsafe; empty if it is safe
     stopped: list[str] = dataclasses.field(default_factory=list)  #: hosts that run no manager of this swarm
@@ -54,7 +54,7 @@ class Fence:
         self.blocking: list[_Unverified] = []  #: the unverified managers that were not declared lost
 
     def refusal(self, play: Play, variable: str, **needed: str) -> str:
-        """Return the reasons, and how the operator gets further.
+        """Return the message that refuses a takeover: the reasons, and what the operator can do.
 
         Args:
             variable: Declares managers lost.
@@ -237,7 +237,7 @@ def _unverified_outsiders(
     inventory_names: set[str],
     variable: str,
 ) -> t.Iterator[_Unverified]:
-    """Judge the managers that are not in the inventory by the probes of their addresses."""
+    """Yield the managers outside the inventory that may still run, judging by the probes of their addresses."""
     states = {host_of(address): state for address, state in peers.items()}
     for manager in managers:
         state = states.get(manager.address, "silent")

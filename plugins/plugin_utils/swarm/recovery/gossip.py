@@ -34,7 +34,7 @@ class GossipPlan(Plan):
 
 
 def plan_gossip_restarts(play: Play) -> GossipPlan:
-    """Restart the ready workers that the manager misses as gossip peers, unless a closed port explains that."""
+    """Plan engine restarts for the ready workers that the manager misses as gossip peers, unless a closed port explains that."""
     plan = GossipPlan(through=play.required("managers", ManagersPlan).through)
     view = play.host_infos("gossip").get(plan.through.host, HostInfo())
     workers = {node.id for node in view.nodes if node.role == "worker"}

@@ -29,7 +29,7 @@ _STATES = {
 
 
 def host_rows(play: Play, first: str, cluster_id: str, fence: Fence, joins: t.Mapping[str, Role]) -> list[Row]:
-    """Return a row for each manager and worker of the inventory.
+    """Return a plan row with the present state and the fate of each manager and worker of the inventory.
 
     Args:
         first: The host on which the new cluster is forced.

@@ -33,7 +33,7 @@ Role = t.Literal["manager", "worker"]
 
 
 def lost_hosts(play: Play) -> list[str]:
-    """Return the hosts of bring_nodes_back_lost_managers."""
+    """Return the inventory hosts that bring_nodes_back_lost_managers declares lost."""
     lost = play.options_for(BringNodesBackOptions).lost_managers
     return host_names.hosts_named(lost, play.latest("swarm_managers_group"))
 
@@ -57,7 +57,7 @@ def expected_joins(
 
 
 def describe_joins(roles: t.Mapping[str, Role]) -> list[str]:
-    """Return a line for each role that a host will join in."""
+    """Return plan lines that name the hosts which will join, one line for each role."""
     lines = []
     for role in t.get_args(Role):
         if hosts := [host for host in roles if roles[host] == role]:
@@ -138,7 +138,7 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _JoinCandidate, view: Host
 
 
 def _merged_settings(play: Play, candidate: _JoinCandidate, view: HostInfo) -> NodeSettings | None:
-    """Return the settings of a successor of several hosts. A restore has decided them before it renamed their nodes."""
+    """Return the labels and availability of a host that replaces several. A restore has decided them before it renamed their nodes."""
     options = play.options_for(BringNodesBackOptions)
     host = candidate.host
     if not candidate.former or host not in options.successors:
@@ -156,7 +156,7 @@ def _replaced_nodes(node_ids: t.Any, nodes: t.Iterable[Node], known: t.Container
 
 
 def _add_adoption(step: JoinStep, candidate: _JoinCandidate, node_ids: t.Any) -> None:
-    """Keep tasks off a successor until it has renamed the volumes that are named after its former nodes."""
+    """Plan to keep tasks off a joining host until it has renamed the volumes that are named after its former nodes."""
     volumes = candidate.info.facts.volumes or ()
     named = []
     for node_id in step.replaces:
@@ -168,7 +168,7 @@ def _add_adoption(step: JoinStep, candidate: _JoinCandidate, node_ids: t.Any) ->
 
 
 def _with_known_hosts(play: Play) -> Play:
-    """Use bring_nodes_back_known for the hosts that were in no swarm and have not answered now."""
+    """Return the play with the facts from bring_nodes_back_known for the hosts that were in no swarm and have not answered now."""
     given = play.options_for(BringNodesBackOptions).known
     known = {}
     for host, info in play.infos.items():

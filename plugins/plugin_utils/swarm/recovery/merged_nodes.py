@@ -16,7 +16,7 @@ from ...framework.planning.plan import Play
 
 
 def settings_for(play: Play, host: str, nodes: t.Iterable[Node | ArchivedNodeSpec]) -> NodeSettings | None:
-    """Merge the nodes that a host replaces. None unless they have several host names. Raises Refused for a conflict.
+    """Merge the labels and availability of the nodes that a host replaces; None for one host name. Raises Refused for a conflict.
 
     Of the nodes with one host name, only the newest counts: the others are left from earlier joins.
     """

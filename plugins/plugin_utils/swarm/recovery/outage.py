@@ -25,7 +25,7 @@ def has_outage_holds(view: HostInfo) -> bool:
 
 
 def hold_report(play: Play) -> Plan:
-    """Report the result `outage_released`. A service that waits for its node was not running before, and is no failure."""
+    """Report the release of the tasks held after an outage. A service that waits for its node did not run before, and is no failure."""
     report = Plan()
     for host, outcome in sorted(play.outcomes("outage_released", HoldResult).items()):
         if outcome.value is None:

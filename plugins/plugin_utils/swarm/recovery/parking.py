@@ -38,7 +38,7 @@ def storage_of(infos: HostInfos) -> dict[str, HostStorage]:
 
 
 def impact_lines(impact: t.Sequence[str], staying: t.Mapping[str, str]) -> list[str]:
-    """Give the tasks that stay with their data one brief line, so that those which lose it stand out."""
+    """Condense the impact lines of the tasks that stay with their data into one, so that those which lose it stand out."""
     if len(staying) < 2:
         return list(impact)
     lines = [line for line in impact if line in staying.values()]

@@ -34,7 +34,7 @@ class WakePlan(Plan):
 
 @dataclasses.dataclass(kw_only=True)
 class JoinsPlan(Plan):
-    """The joins of all hosts of one role."""
+    """The plan for the joins of all managers, or of all workers."""
 
     through: JoinEndpoint
     joining: dict[str, JoinStep] = dataclasses.field(default_factory=dict)
@@ -47,7 +47,7 @@ class JoinsPlan(Plan):
 
 @dataclasses.dataclass(frozen=True)
 class EarlyStart:
-    """One run of roles/swarm/tasks/start_early.yml."""
+    """The hosts and paths for one run of roles/swarm/tasks/start_early.yml."""
 
     hosts: list[str]  #: the hosts whose storage is listed first
     paths: list[str]  #: the bind mounts to look for
@@ -88,7 +88,7 @@ class WorkersPlan(JoinsPlan):
 
 @dataclasses.dataclass(kw_only=True)
 class ReturnPreview(Plan):
-    """The result of roles/swarm/tasks/preview_return.yml."""
+    """The changes that bringing the nodes back would make, as roles/swarm/tasks/preview_return.yml finds them."""
 
     changes: list[str]  #: lines for the plan of the operation; none if all nodes and services are back
 
@@ -106,7 +106,7 @@ def decided_at(play: Play, name: str) -> float | None:
 
 
 def rejoin_phases(play: Play) -> list[Phase]:
-    """Return the phases that have run, for a timeline."""
+    """Return the phases of bringing the nodes back that have run, for the timeline in a report."""
     phases = []
     if wake := play.outcome("wake", WakePlan).value:
         phases.append(Phase("start and unlock nodes", wake.decided_at, is_idle=not (wake.start or wake.unlock)))

@@ -72,7 +72,7 @@ def choose_manager(play: Play, attempted: str) -> RecreationPlan:
 
 
 def manager_outcome(play: Play, name: str) -> Outcome[BringBackResult]:
-    """Return a registered result of the chosen manager."""
+    """Return a registered result of swarm_bring_back on the manager that creates the objects."""
     host = play.required("plan", RecreationPlan).host
     return play.outcomes(name, BringBackResult).get(host, Outcome(BringBackResult, NO_ANSWER))
 
@@ -82,7 +82,7 @@ def _has_archive(play: Play) -> bool:
 
 
 def dry_run(play: Play) -> Outcome[BringBackResult]:
-    """Return the outcome of the module in check mode, or the failure that kept the archive from reaching its host."""
+    """Return the outcome of swarm_bring_back in check mode, or the failure that kept the archive from reaching its host."""
     if _has_archive(play):
         for name in ("archive_taken", "archive_here"):
             transfer = manager_outcome(play, name)
@@ -92,7 +92,7 @@ def dry_run(play: Play) -> Outcome[BringBackResult]:
 
 
 def source_lines(play: Play, result: BringBackResult) -> list[str]:
-    """Name the archive and its swarm. Empty if the source is a manager's log."""
+    """Return a line that names the source archive and its swarm. Empty if the source is a manager's log."""
     source = result.source_cluster_id
     if not _has_archive(play) or not source:
         return []
@@ -121,7 +121,7 @@ def planned_details(entry: ObjectOutcome) -> list[str]:
 
 
 def unfinished_work(result: BringBackResult) -> list[str]:
-    """Name the leftovers of an interrupted run, if there are any."""
+    """Return a plan line on the leftovers of an interrupted run that this run will remove, if there are any."""
     left = [f"the temporary placement of {name_of(entry)}" for entry in result.objects if entry.resumed]
     left += ["the pause of node " + say.node(name) for name in result.resumed_nodes]
     return [say.text(t"Will finish an earlier run, and remove {say.join(', ', left)}.")] if left else []
@@ -236,7 +236,7 @@ def left_stopped(result: BringBackResult) -> list[str]:
 
 
 def left_stopped_failures(result: BringBackResult) -> list[str]:
-    """Report the services of left_stopped() as failures.
+    """Return a failure for each requested service that an unfinished restore_data keeps stopped.
 
     For a run that has nothing to do, and so may end without the check of the applications.
     """

@@ -53,7 +53,7 @@ def final_view(play: Play) -> HostInfo:
 
 
 def report_rejoins(play: Play, before: Baseline, lost: t.Sequence[str] = ()) -> Plan:
-    """Report the swarm's status. Missing nodes are failures, except for the managers in `lost`."""
+    """Report which nodes are back, and the swarm's status. Missing nodes are failures, except for the managers in `lost`."""
     swarm = final_view(play)
     if not swarm.nodes:
         host = play.required("managers", ManagersPlan).through.host

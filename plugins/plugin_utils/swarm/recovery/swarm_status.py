@@ -27,7 +27,7 @@ ObjectNames = dict[str, dict[str, str]]
 
 @dataclasses.dataclass(frozen=True)
 class Baseline:
-    """What a swarm had earlier. A kind that is absent is not compared."""
+    """The objects and nodes that a swarm had earlier. A kind that is absent is not compared."""
 
     objects: ObjectNames = dataclasses.field(default_factory=dict)
     nodes: list[KnownNode] = dataclasses.field(default_factory=list)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Name the command that repairs a host, by asking the repair's own planner."""
+"""Find the command to advise for a damaged host, by asking the planner of the repair."""
 
 from __future__ import annotations
 

@@ -28,7 +28,7 @@ class BeyondRepair(Refused):
 
 @dataclasses.dataclass
 class RepairChoice:
-    """What happens to the hosts of one swarm."""
+    """The kind of repair that each host of one swarm gets."""
 
     cluster_id: str
     through: str = ""  #: a manager that has a quorum now

@@ -18,7 +18,7 @@ _CLOCK_TOLERANCE = 3600
 
 
 def swarms_of_keys(play: Play) -> dict[str, str]:
-    """Return for each host the swarm whose unlock keys it gets. Only the inventory's managers get any."""
+    """Return for each host the ID of the swarm whose unlock keys it is given. Only the inventory's managers get any."""
     clusters = {info.cluster_id for info in play.infos.values()} - {""}
     likely = clusters.pop() if len(clusters) == 1 else ANY_SWARM
     managers = set(play.members("swarm_managers_group"))

@@ -23,7 +23,7 @@ TEMPORARY_MANAGER = "quorate.swarm.temporary-manager"
 
 
 def second_hosts(manager: str, infos: HostInfos, spare: list[str], workloads: Workloads) -> list[str]:
-    """Return the possible hosts, best first: spare ones in no swarm, then workers whose promotion moves no task off its data."""
+    """List hosts that can be a temporary manager, best first: spare ones, then workers whose promotion moves no task off its data."""
     nodes = {node.id: node for node in infos[manager].nodes if node.state == "ready" and node.role == "worker"}
     found = [host for host in spare if infos[host].state == "inactive" and not infos[host].state_directory.exists]
     for host, info in infos.items():

@@ -34,18 +34,18 @@ class _Dumper(yaml.SafeDumper):
         return super().represent_data(transform_to_native_types(data))
 
     def check_simple_key(self) -> bool:
-        """Write even a long key as `key:`, because entry() takes it out of its braces."""
+        """Let PyYAML write even a long key as `key:`, because entry() takes the pair out of its braces."""
         return True
 
 
 def entry(key: str, value: object) -> str:
-    """Write `key: value` as one line."""
+    """Format `key: value` as one line of YAML."""
     text: str = yaml.dump({key: value}, Dumper=_Dumper, allow_unicode=True, width=sys.maxsize)
     return text.strip()[1:-1]
 
 
 def block(values: t.Mapping[str, t.Any], indent: str, width: int) -> t.Iterator[str]:
-    """Write a dictionary as lines. A nested dictionary gets a single line if that fits the width."""
+    """Format a dictionary as lines of YAML. A nested dictionary gets a single line if that fits the width."""
     for key, value in values.items():
         line = indent + entry(key, value)
         if len(line) <= width or not isinstance(value, dict):

@@ -37,7 +37,7 @@ _BY_HAND = (
 
 
 def recovery_sheet(facts: Json | None, settings: Settings, readiness: Readiness | None = None) -> str:
-    """Return the sheet for the SwarmFacts in the option of a task; empty without them."""
+    """Return the text of the recovery sheet, from the SwarmFacts in a task's option; empty without them."""
     return _SheetPage(decode(SwarmFacts, facts, "sheet"), Site.of(settings)).text(readiness) if facts else ""
 
 

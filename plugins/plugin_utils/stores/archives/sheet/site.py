@@ -103,7 +103,7 @@ class Site:
         return Template.of(name)
 
     def _add_backup_password(self) -> None:
-        """Name swarm_backup_password once, however many destinations need it."""
+        """Add swarm_backup_password to the secrets on the sheet, once, however many destinations need it."""
         if PASSWORD not in self.variables:
             self.variables[PASSWORD] = self._add_secret("backup_password", PASSWORD)
 

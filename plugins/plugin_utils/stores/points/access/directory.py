@@ -72,7 +72,7 @@ def nearest_existing(path: Path) -> Path:
 
 
 def require_room(path: Path, *, check_mode: bool = False) -> None:
-    """Create the reserve file before a backup. Raises RepositoryFull if next to nothing is free besides it."""
+    """Create the reserve file before a backup. Raises RepositoryFull if the disk has almost no other free space."""
     if not path.is_dir():
         return
     with _take_turn(path):
@@ -166,7 +166,7 @@ def _full_disk_named(path: Path) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def register_upload(path: Path, store: str) -> t.Iterator[None]:
-    """Record a node's upload for tidy(), and keep that from running during the block. Raises SwarmError or OSError."""
+    """Record a node's upload, so that tidy() can clean up after it and cannot run meanwhile. Raises SwarmError or OSError."""
     if _free(path) < _LEAST_FREE:
         raise full_disk(path, f"an upload needs more than {size_text(_LEAST_FREE)}")
     with _upload_lock(path) as lock:
@@ -189,7 +189,7 @@ def register_upload(path: Path, store: str) -> t.Iterator[None]:
 
 
 def is_ready(path: Path) -> bool:
-    """Whether both repositories exist, and have no lock that might have to be removed."""
+    """Whether `points` and `volumes` both exist in the directory, and have no lock that might have to be removed."""
     parts = path / POINTS, path / VOLUMES
     return all((part / "config").is_file() and not any(files_of(part, LOCKS)) for part in parts)
 
@@ -276,7 +276,7 @@ def _bytes_since(repository: Path, time: float) -> int:
 
 
 def _is_lock_of_a_node(lock: Path, restic: ResticProgram) -> bool:
-    """Whether a node has left this restic lock.
+    """Whether this restic lock was left by a node, and not by the controller.
 
     It is stale because no upload is running, but would block the removal of points for half an hour.
     """

@@ -141,14 +141,14 @@ class RestFiles:
             raise
 
     def has_config(self) -> bool:
-        """Whether the server finds the file `config`. A "no" proves nothing by itself."""
+        """Whether the server finds the repository's file `config`. A "no" proves nothing by itself."""
         with self.ask("HEAD", CONFIG, {}) as answer:
             if answer.status != 404:
                 _require_success(answer, CONFIG)
             return bool(answer.status != 404)
 
     def lacks(self, path: str) -> bool:
-        """Whether a listing confirms that a file is absent. A config is in no listing, and counts as absent with the keys.
+        """Whether a listing confirms that a file is absent. No listing shows `config`, which counts as absent if there are no keys.
 
         rclone answers 404 for errors of its backend too.
         """
@@ -197,12 +197,12 @@ class _NotFound(OSError):
 
 
 def exists(files: RepositoryFiles) -> bool:
-    """Whether there is a repository, even a damaged one. An interrupted creation leaves at most keys."""
+    """Whether a restic repository exists at this place, even a damaged one. An interrupted creation leaves at most keys."""
     return files.has_config() or bool(files.names(SNAPSHOTS) or files.names(INDEX))
 
 
 def basic_login(user: str, password: str) -> str:
-    """Return the value of the header Authorization."""
+    """Return the HTTP Authorization header value for basic authentication."""
     return f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
 
 

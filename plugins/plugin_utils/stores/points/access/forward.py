@@ -78,7 +78,7 @@ def forward_port(connection: t.Any, port: int, address: str = LOOPBACK) -> t.Ite
 
 @contextlib.contextmanager
 def _ended_afterwards(connection: t.Any, socket: str) -> t.Iterator[None]:
-    """End the connection after the block, even if this process is killed with its group.
+    """Close the ssh connection after the block, even if this process is killed with its group.
 
     The ssh that runs a module can outlive Ansible, as it does under sshpass. The module would then keep the data lock,
     and wait for a repository that is no longer served.
@@ -130,7 +130,7 @@ def open_relay(connection: t.Any, address: str, port: int, *, idle_timeout: int)
 
 
 def close_relay(connection: t.Any, name: str) -> None:
-    """End a relay, unless it has ended by itself."""
+    """Close a port forward that open_relay() has opened, unless it has ended by itself."""
     if re.fullmatch(rf"{_PREFIX}\w+", name):
         directory = os.path.join(_socket_parent(), name)
         _request(connection, os.path.join(directory, "socket"), "exit")
@@ -142,7 +142,7 @@ def _socket_parent() -> str:
 
 
 def _connect(connection: t.Any, socket: str, idle_timeout: int) -> list[str]:
-    """Open the connection, and return the options with which ssh uses it."""
+    """Open a dedicated ssh master connection on a control socket, and return the ssh options that reuse it."""
     own = [f"ControlPath={socket}", "ClearAllForwardings=yes", f"ControlPersist={idle_timeout}"]
     with _prepend_ssh_options(connection, [*own, "ControlMaster=auto"]):
         status, dummy, stderr = connection.exec_command("true", sudoable=False)
@@ -174,7 +174,7 @@ def _control_command(connection: t.Any, socket: str, *command: str) -> list[str]
 
 
 def _request(connection: t.Any, socket: str, *command: str) -> str:
-    """Send a control command to the connection. Returns why it has failed, or an empty string."""
+    """Send a control command (ssh -O) to the master connection. Returns why it has failed, or an empty string."""
     argv = _control_command(connection, socket, *command)
     try:
         done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, timeout=_TIMEOUT, check=False)

@@ -15,7 +15,7 @@ from .restic_format import Key, file_name, is_quick_key, open_key_file
 
 
 def master_key(repository: Repository, files: RepositoryFiles, store: str) -> Key:
-    """Return the key of a store's content. Raises Refused and OSError."""
+    """Return the master key of a store, decrypted with the repository's password. Raises Refused and OSError."""
     for master in keys_opened(files, store, [repository.password]).values():
         return master
     remedy = "Correct the password, or copy its directory keys back from another copy"

@@ -34,7 +34,7 @@ _LARGEST_PACK = 256 << 20
 
 
 class Blob(t.NamedTuple):
-    """An entry of an index."""
+    """The location of one restic blob in its pack, as the index lists it."""
 
     pack: str
     offset: int
@@ -49,7 +49,7 @@ class Blob(t.NamedTuple):
 
 
 class TruncatedPack(OSError):
-    """A pack ends before a blob that the index has in it."""
+    """A pack file is too short to contain a blob that the index lists in it."""
 
 
 @dataclasses.dataclass(eq=False, repr=False)
@@ -70,7 +70,7 @@ class LendingStore:
         return None
 
     def lent_blobs(self) -> t.Iterator[Blob]:
-        """Walk the trees, and yield each blob that they need. Raises OSError.
+        """Yield each blob that the lent snapshots need, by walking their trees. Raises OSError.
 
         What is damaged or missing is skipped. The restic that needs it then reports it.
         """
@@ -117,7 +117,7 @@ class LendingStore:
 
 
 class Loan:
-    """The repository that one task gets to see. Any thread may read it.
+    """A read-only view of some snapshots as a restic repository, for one task. Any thread may read it.
 
     Attributes:
         password: Opens it.
@@ -134,7 +134,7 @@ class Loan:
         self._lock = threading.Lock()
 
     def add(self, store: LendingStore, snapshot_id: str) -> None:
-        """Lend a snapshot, unless the store lacks an intact one with that ID. Raises OSError."""
+        """Add a snapshot to the loan, unless the store lacks an intact one with that ID. Raises OSError."""
         snapshot = store.read_document(SNAPSHOTS, snapshot_id)
         if snapshot and isinstance(snapshot.get("tree"), str):
             store.roots.add(snapshot["tree"])
@@ -142,14 +142,14 @@ class Loan:
             self.snapshots[snapshot_id] = self._add_document(SNAPSHOTS, snapshot)
 
     def sizes(self, kind: str) -> dict[str, int]:
-        """Return the size of each file of a kind but packs. Raises OSError."""
+        """List the lent files of one kind other than packs, each with its size. Raises OSError."""
         if kind == INDEX:
             self._lent_packs()
         listed = list(self._files.items())
         return {path.partition("/")[2]: len(content) for path, content in listed if path.startswith(f"{kind}/")}
 
     def read(self, path: str, start: int = 0, end: int | None = None) -> bytes:
-        """Return a file, or its bytes from `start` up to `end`. Raises OSError."""
+        """Return a file of the loan, or its bytes from `start` up to `end`. Raises OSError."""
         if path in self._files:
             return self._files[path][start:end]
         kind, dummy, name = path.partition("/")

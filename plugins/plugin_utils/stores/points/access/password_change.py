@@ -31,7 +31,7 @@ def change_plain_password(repository: Repository, *, check_mode: bool) -> bool:
 def change_password(
     repository: Repository, stores: t.Callable[[], t.Iterable[str]], others: t.Iterable[Repository], *, check_mode: bool
 ) -> bool:
-    """Change the password of `points` and all stores, and then delete a password file among them. Returns and raises as above.
+    """Change the password of `points` and all stores, and delete a stored password file. Returns whether needed; raises SwarmError.
 
     `others` are the further repositories of the site, which may depend on that file.
     """
@@ -97,7 +97,7 @@ def _add_key(repository: Repository, files: RepositoryFiles, part: str) -> None:
 
 
 def _prove(repository: Repository, part: str) -> None:
-    """Raise SwarmError unless restic opens a part with the current password."""
+    """Raise SwarmError unless restic opens `points` or a store with the current password."""
     restic = repository.with_password(repository.given_password).restic(part)
     restic.with_timeout(OPEN_TIMEOUT).run([*READ_CONFIG, "--no-cache"])
 

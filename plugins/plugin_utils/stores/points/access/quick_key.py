@@ -29,7 +29,7 @@ def quick_key_of(repository: Path, password: str) -> str:
 
 
 def stretched_key_of(repository: Path) -> str:
-    """Return the ID of any other intact key. Without such a hint, restic gives up at the first file that it cannot parse."""
+    """Return the ID of an intact key other than the quick key. Without this hint, restic stops at the first key that it cannot parse."""
     return min((name for name, key in _intact_keys(repository).items() if not is_quick_key(key)), default="")
 
 

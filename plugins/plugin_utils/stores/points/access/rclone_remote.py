@@ -80,7 +80,7 @@ def _logs_in(remote: Remote) -> bool:
 
 
 def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[str, str]]:
-    """Return the path and the settings for rclone. Both programs read the credentials from the variables AWS_*."""
+    """Translate an S3 address into rclone's path and settings. Both programs read the credentials from the variables AWS_*."""
     url = urllib.parse.urlsplit(place if re.match("https?://", place) else f"https://{place.lstrip('/')}")
     settings = {"type": "s3", "env_auth": "true", "no_check_bucket": "true"}
     # After an upload, rclone would ask for the version that it has stored. R2 and keys without s3:GetObjectVersion refuse.
@@ -96,7 +96,7 @@ def _s3_remote(place: str, environment: t.Mapping[str, str]) -> tuple[str, dict[
 
 
 def _cloud_settings(backend: str, bucket: str, environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the settings for rclone, from the variables in which restic expects the credentials of b2, azure, gs or swift."""
+    """Translate restic's credential variables for b2, azure, gs or swift into settings for rclone."""
     variable = collections.defaultdict(str, environment)
     if backend == "b2":
         settings = {"type": "b2", "account": variable["B2_ACCOUNT_ID"], "key": variable["B2_ACCOUNT_KEY"]}
@@ -120,7 +120,7 @@ def _cloud_settings(backend: str, bucket: str, environment: t.Mapping[str, str])
 
 
 def _sftp_remote(place: str) -> tuple[str, dict[str, str], list[str]]:
-    """Return the path, the settings and the keys for rclone. restic runs ssh, so its configuration says how to log in."""
+    """Translate an SFTP address into rclone's path, settings and key files. Like restic, it takes the login from ssh's configuration."""
     if place.startswith("//"):
         url = urllib.parse.urlsplit(place)
         user = url.username

@@ -42,7 +42,7 @@ def open_files(repository: Repository, attempted: str) -> t.Iterator[RepositoryF
 
 @contextlib.contextmanager
 def run_relay(repository: Repository, store: str, password: str, offer: Offer | None = None) -> t.Iterator[Server]:
-    """Serve a store during the block, as the rest of `offer` says; by default read-only. Raises SwarmError and OSError.
+    """Serve a store on the controller's loopback during the block, read-only unless `offer` allows writes. Raises SwarmError, OSError.
 
     Without a store, only the loan of the offer is served.
     """
@@ -84,7 +84,7 @@ def _remedy(repository: Repository) -> str:
 def _rest_files(
     stack: contextlib.ExitStack, repository: Repository, part: str, *, is_append_only: bool, reads_only: bool = False
 ) -> tuple[RestFiles, Server | None]:
-    """Return a part of the repository on a REST server, and the rclone that was started for that."""
+    """Return REST access to a part of the repository, and the rclone server that was started for it, if any."""
     if repository.backend == "rest":
         return RestFiles(repository.address(part), repository.controller_environment), None
     password = secrets.token_hex(16)

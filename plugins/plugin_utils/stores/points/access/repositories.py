@@ -35,7 +35,7 @@ class ConfiguredCopy:
 
     @property
     def selector(self) -> str:
-        """The value of swarm_data_use_copy that selects it."""
+        """The value of swarm_data_use_copy that selects this repository."""
         return (self.parsed.name if isinstance(self.parsed, Repository) else "") or str(self.number)
 
     @property
@@ -99,7 +99,7 @@ def other_repositories(settings: Settings, used: Repository) -> list[Repository]
 
 
 def all_other_repositories(settings: Settings, used: Repository) -> list[Repository]:
-    """Return other_repositories(), and the main repository if that is valid and not in use."""
+    """Return all valid repositories of the site except the one in use, the main repository first."""
     others = other_repositories(settings, used)
     with contextlib.suppress(AnsibleError, SwarmError):
         main = main_repository(settings)

@@ -92,7 +92,7 @@ _BUCKET_ONLY = re.compile(r"(b2|azure|gs|swift):[^:]*")
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class NodeAccess:
-    """How the nodes reach a backend by themselves."""
+    """The address and the credentials with which the nodes reach a backend directly."""
 
     location: str
     environment: dict[str, str]
@@ -100,7 +100,7 @@ class NodeAccess:
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class Repository:
-    """The value of swarm_data_repository, or a copy of it. It has secrets, and never enters a result."""
+    """The parsed swarm_data_repository, or an entry of swarm_data_copies. It has secrets, and never enters a result."""
 
     location: str  #: a path on the controller, or the address of a backend
     is_directory: bool
@@ -121,7 +121,7 @@ class Repository:
 
     @classmethod
     def parse(cls, value: t.Any, variable: str = MAIN, settings: Settings | None = None) -> Repository:
-        """Parse a path or a dictionary, and read its files and the passwords in the settings. Raises Refused."""
+        """Parse a repository setting (a path or a dictionary), and read its files and passwords. Raises Refused."""
         attempted = f"use {variable}"
         given = _parsed(value, attempted)
         unknown = sorted(given.keys() - _KEYS)
@@ -171,18 +171,18 @@ class Repository:
 
     @property
     def local_path(self) -> str:
-        """Its directory on the controller; empty for a remote backend."""
+        """The repository's directory on the controller; empty for a remote backend."""
         return self.location.removeprefix("local:") if self.backend == "local" else ""
 
     @property
     def swarm_label(self) -> str:
-        """The label by which a swarm remembers this place. It stays the same when credentials change."""
+        """The label by which a swarm remembers this repository. It stays the same when credentials change."""
         place = os.path.normpath(self.local_path) if self.local_path else re.sub(r"://.*@", "://", str(self))
         return label_of(place.rstrip("/"))
 
     @property
     def stored_password_file(self) -> Path | None:
-        """The file with a password that lies in the directory; None if there is none."""
+        """The path of the password file inside the repository's directory; None if there is none."""
         file = Path(self.location, PASSWORD_FILE)
         return file if self.is_directory and os.path.lexists(file) else None
 
@@ -225,7 +225,7 @@ class Repository:
 
     @property
     def earlier_passwords(self) -> list[str]:
-        """The other passwords that may open it: the former ones, and that of its PASSWORD_FILE. Raises Refused."""
+        """The earlier passwords that may open the repository: the former ones, and that in its PASSWORD_FILE. Raises Refused."""
         passwords = list(self.former_passwords)
         if file := self.stored_password_file:
             passwords.append(_read(file, f"Correct it, or move it away and list its password in {FORMER_PASSWORDS}"))
@@ -233,7 +233,7 @@ class Repository:
 
     @functools.cached_property
     def password(self) -> str:
-        """The password that opens it now. A change adds its key to POINTS last, so it then opens all parts. Raises Refused."""
+        """The password that opens POINTS now, and so all parts, because a change adds its key to POINTS last. Raises Refused."""
         candidates = [password for password in (self.given_password, *self.earlier_passwords) if password]
         if not candidates:
             self.require_points()
@@ -251,7 +251,7 @@ class Repository:
         return False
 
     def with_password(self, password: str) -> Repository:
-        """Return this repository with one fixed password."""
+        """Return a copy of this object that uses only the given password."""
         other = dataclasses.replace(self)
         vars(other)["password"] = password
         return other
@@ -355,7 +355,7 @@ class Repository:
         return bandwidth_options(upload=self.limit_upload, download=self.limit_download)
 
     def node_options(self, store: str, tunnel: str = "") -> dict[str, t.Any]:
-        """Return the options with which a module reaches its host's store: with its own access, or else at a tunnel's address."""
+        """Return the module options by which a host reaches its store: with its own access, or else through a tunnel."""
         if self.nodes:
             return self.options_at(
                 _address(self.nodes.location, store), self.password_of(store), self.nodes.environment
@@ -368,7 +368,7 @@ class Repository:
     def options_at(
         self, address: str, password: str, credentials: t.Mapping[str, str] | None = None
     ) -> dict[str, t.Any]:
-        """Return the options of a module for a restic repository. Of the controller's variables, it gets those that tune restic."""
+        """Return the module options for the restic repository at an address. Of the controller's variables, only tuning ones are passed."""
         tuning = {name: value for name, value in self.environment.items() if _TUNING.fullmatch(name)}
         variables = {**(tuning if credentials is None else credentials), "RESTIC_REPOSITORY": address}
         return {
@@ -383,7 +383,7 @@ class Repository:
 
 @functools.cache
 def derive_password(password: str, part: str) -> str:
-    """Return the password of a store, or of the quick key of POINTS. The cost is restic's own minimum. Raises Refused."""
+    """Derive the password of a store, or of the quick key of POINTS, with scrypt. The cost is restic's own minimum. Raises Refused."""
     salt = f"quorate.swarm {part}".encode()
     try:
         return hashlib.scrypt(password.encode(), salt=salt, n=32768, r=8, p=1, maxmem=64 << 20, dklen=32).hex()
@@ -394,7 +394,7 @@ def derive_password(password: str, part: str) -> str:
 
 
 def stores_in_directory(path: Path) -> list[str]:
-    """Return VOLUMES and the stores of hosts that a directory has."""
+    """List the stores in a repository directory: VOLUMES, then those of the hosts."""
     return [VOLUMES, *sorted(store.name for store in path.glob(f"{VOLUMES}-*") if is_host_store(store.name))]
 
 

@@ -38,7 +38,7 @@ Listings = t.Mapping[str, t.Mapping[str, int]]
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class Offer:
-    """What the client of a relay may use."""
+    """The store, the loan and the permissions that a relay offers to its client."""
 
     store: RestFiles | None = None
     #: Whether it may add data to the store. It can remove nothing but locks, and replace nothing.
@@ -52,7 +52,7 @@ class Offer:
 
 @contextlib.contextmanager
 def serve_relay(offer: Offer, password: str) -> t.Iterator[Server]:
-    """Serve on the controller's loopback during the block."""
+    """Serve an offered store and loan by restic's REST protocol on the controller's loopback during the block."""
     with _Relay(offer, password) as relay:
         thread = threading.Thread(target=relay.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
         thread.start()
@@ -196,4 +196,4 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
 
     def log_message(self, *arguments: t.Any) -> None:
-        """Print nothing."""
+        """Suppress the request log of http.server."""

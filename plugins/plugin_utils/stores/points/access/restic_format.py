@@ -93,7 +93,7 @@ def file_name(content: bytes) -> str:
 
 
 def key_file(master: Key, password: str, *, is_quick: bool, is_spare: bool = False) -> bytes:
-    """Encrypt the master key with a password. That of a quick key must be random, or stretched already.
+    """Build a restic key file: the master key, encrypted with a password. A quick key's password must be random, or already stretched.
 
     Salt and nonce are derived from both, so a repository always gets the same file. Parallel backups therefore add one
     key, and the next backup replaces a damaged one without having to guess whose it was.
@@ -122,7 +122,7 @@ def is_quick_key(content: bytes) -> bool:
 
 
 def open_key_file(content: bytes, password: str) -> Key | None:
-    """Return the master key; None if the file is damaged, or has another password."""
+    """Decrypt the master key in a key file; None if the file is damaged, or has another password."""
     try:
         fields = parse_json(content, _KEY_FILE, "a key file")
         if not 0 < fields["N"] * fields["r"] * fields["p"] <= _MOST_WORK:

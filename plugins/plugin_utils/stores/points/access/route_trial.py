@@ -20,7 +20,7 @@ from .tunnel import Grant
 
 
 def trial_grant(repository: Repository, host: str, stores: list[str]) -> Grant:
-    """Return what a node opens in the trial: with its own access its store, and else an empty loan."""
+    """Return the grant for a node's connection test: its store if it has its own access, or else an empty loan."""
     if not repository.nodes:
         return Grant(loan=Loan())
     return Grant(stores[0] if stores else store_for("", host, ()))

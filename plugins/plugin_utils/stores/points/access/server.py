@@ -46,7 +46,7 @@ class Server:
 
     @property
     def logged_error(self) -> str:
-        """The last error. That of the rclone behind a relay says more than the relay's own."""
+        """The last error that the server has logged. That of the rclone behind a relay is preferred, because it says more."""
         return (self.upstream.last_error if self.upstream else "") or self.last_error
 
     def follow(self, log: t.Iterable[bytes]) -> None:
@@ -74,7 +74,7 @@ def address_of(port: int, password: str) -> str:
 def serve_repository(
     repository: Path | str, password: str, environment: t.Mapping[str, str] | None = None, *, append_only: bool = True
 ) -> t.Iterator[Server]:
-    """Serve a directory, or a remote of rclone that `environment` configures. Raises SwarmError."""
+    """Serve a directory, or an rclone remote that `environment` configures, as a restic REST server. Raises SwarmError."""
     if shutil.which("rclone") is None:
         raise Refused(
             ATTEMPTED, "the controller has no rclone", "Install rclone there, or add it to the execution environment"

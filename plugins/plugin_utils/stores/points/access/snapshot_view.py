@@ -24,7 +24,7 @@ from .server import address_of
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class SnapshotView:
-    """The file names of a store. Snapshots are written last and listed first, so `index` has all that they need."""
+    """A store's snapshot and index files, and a way to show only some snapshots. These are listed first, so `index` covers them."""
 
     snapshots: set[str]  #: the names of all snapshot files of the repository
     index: set[str]

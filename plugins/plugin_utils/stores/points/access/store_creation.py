@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create stores, whose keys need no stretching because their password is derived. restic init takes two seconds."""
+"""Create stores without restic init, which takes two seconds. Their passwords are derived, so their keys need no stretching."""
 
 from __future__ import annotations
 

@@ -40,7 +40,7 @@ _UNLOCK_TIMEOUT = 15
 
 @dataclasses.dataclass(frozen=True, repr=False)
 class Grant:
-    """What a task gets of a repository. It has a store, a loan or both."""
+    """The access that one task gets to a repository: a store, a loan or both."""
 
     store: str = ""  #: the host's own
     writes: bool = False  #: whether it adds data to that store
@@ -48,7 +48,7 @@ class Grant:
 
 
 def run_with_grant(repository: Repository, grant: Grant, connection: t.Any, transfer: Transfer) -> Json:
-    """Run a module with access to what it is granted. Raises SwarmError."""
+    """Run a module on a node with access to the granted store and loan, through a tunnel if needed. Raises SwarmError."""
     relayed = "" if repository.nodes else grant.store
     if not relayed and not grant.loan:
         return transfer(_options(repository, grant, ""))
@@ -76,7 +76,7 @@ def run_with_grant(repository: Repository, grant: Grant, connection: t.Any, tran
 
 
 def _options(repository: Repository, grant: Grant, tunnel: str) -> Json:
-    """Return the module's options. Without a store, the loan is the only repository."""
+    """Return the module options that lead to the granted store and loan. Without a store, the loan is the only repository."""
     options = repository.node_options(grant.store, tunnel) if grant.store else {}
     if loan := grant.loan:
         lent = {"loan_address": tunnel + LOAN, "loan_password": loan.password, "loan_snapshots": loan.snapshots}
@@ -113,7 +113,7 @@ def _locks(repository: Path) -> set[Path]:
 
 
 def _wait_for_unlock(repository: Path, earlier_locks: set[Path]) -> None:
-    """Keep serving until the node's restic has removed its lock. It would otherwise retry, and keep its module waiting."""
+    """Wait until the node's restic has removed its lock. If serving ended sooner, it would retry, and keep its module waiting."""
     with contextlib.suppress(TimedOut):  # the lock may be that of another run
         wait_for(
             lambda: _locks(repository),

@@ -58,7 +58,7 @@ class SourcePoints:
         show: Show = lambda line: None,
         new_id: str = "",
     ) -> None:
-        """Read the points lazily. `new_id` is that of the point which this run has stored."""
+        """Prepare to read the points on first use. `new_id` is that of the point which this run has stored."""
         self.show = show
         self.new_id = new_id
         self.catalog = catalog
@@ -339,7 +339,7 @@ class _Update:
             raise CopyFailed("read it back", "the copy has another manifest", "Check what else writes to the copy")
 
     def _note_gaps(self) -> None:
-        """Report the points and data that the target repository lacks although no step has failed."""
+        """Report the points and data that the target repository lacks although no copy step has failed."""
         source = self._source
         present = {point.id for point in self._listing.points}
         if unreadable := source.listing.unreadable:

@@ -85,7 +85,7 @@ class MissingData:
 
     @property
     def rejoin_advice(self) -> str:
-        """The remedy for data on a removed node."""
+        """The advice to rejoin the removed node that has this data."""
         return say.text(
             t"Join {self.removed_host} again, and return the service to its data: {send_back_command(self.service.name)}"
         )
@@ -113,7 +113,7 @@ class MissingData:
 
 
 class LedgerComparison:
-    """One swarm, compared with its ledger.
+    """The result of comparing a swarm's present data with its ledger: what is missing, lost or given up.
 
     Attributes:
         lineages: The lineage of each item. New data starts a new lineage.
@@ -185,7 +185,7 @@ class LedgerComparison:
         return any(selector.names_data(item.data) or selector.selects_service(names) for selector in selectors)
 
     def _find_holders(self) -> dict[str, DataItem]:
-        """Map each lineage to its item. If a restore to another node has left two items, the item in use wins."""
+        """Map each lineage to the volume or path that holds it. If a restore to another node has left two, the one in use wins."""
         unmarked = collections.defaultdict(list)
         for known in self._known.values():
             if not known.is_marked or known.node_id not in self._swarm.facts:
@@ -215,7 +215,7 @@ class LedgerComparison:
         )
 
     def _by_name(self, item: DataItem, namesakes: t.Iterable[KnownData]) -> str:
-        """Return the lineage of an item whose record cannot exist yet, or cannot be read because its node is silent."""
+        """Find an item's lineage by its name, if its record cannot exist yet, or cannot be read because its node is silent."""
         present = (namesake for namesake in namesakes if not namesake.is_retired)
         for known in sorted(present, key=lambda namesake: namesake.node_id != item.node.id):
             is_namesake = Machine.of(item.node).match(Machine(hostname=known.hostname)) >= Match.HOSTNAME
@@ -227,7 +227,7 @@ class LedgerComparison:
         return ""
 
     def _was_moved(self, known: KnownData, item: DataItem) -> bool:
-        """Whether move_data has brought this data here before it had a lineage record."""
+        """Whether move_data has moved the known data to this item's node before it had a lineage record."""
         is_home = any(HOME + claim.service in item.node.labels for claim in known.claims)
         return is_home and all(other.key != (known.node_id, known.data) for other in self._swarm.items)
 
@@ -238,12 +238,12 @@ class LedgerComparison:
     # -- what is missing -----------------------------------------------------------------------------------------
 
     def _binding(self, known: KnownData, claims: t.Iterable[Use]) -> list[Use]:
-        """Return these claims on some data, without those of declared jobs on a local volume, which a prune may remove."""
+        """Return the claims that still bind: all except those of declared jobs on a local volume, which a prune may remove."""
         is_prunable = known.kind == "volume" and not known.lineage.startswith(NETWORK_LINEAGE)
         return [claim for claim in claims if not (is_prunable and claim.service in self._jobs)]
 
     def _lost(self, known: KnownData) -> t.Iterator[MissingData]:
-        """Yield a gap for each service that still claims data which is on no node. A slot that was scaled away has no claim."""
+        """Yield data that is on no node as missing, for each service that still claims it. A slot that was scaled away has no claim."""
         if self._may_exist(known):
             return
         is_network = known.lineage.startswith(NETWORK_LINEAGE)
@@ -397,7 +397,7 @@ class LedgerComparison:
     # -- which copy is live --------------------------------------------------------------------------------------
 
     def uses_of(self, item: DataItem) -> list[Use]:
-        """Return the uses of an item for its copy. A task that has left its data counts for that data, not for the new volume."""
+        """Return the mounts and slots to record in an item's copy. A task that has left its data counts there, not for the new volume."""
         uses = []
         for use in item.uses:
             slots = set(use.slots)
@@ -433,7 +433,7 @@ class LedgerComparison:
 
     @functools.cached_property
     def chosen(self) -> dict[Key, list[str]]:
-        """The items that replace other data, each with its tasks. Their nodes record that for runs without a ledger."""
+        """The volumes and paths that now replace other data, each with its tasks. Their nodes record that for runs without a ledger."""
         changed = {(gap.key, slot) for gap in self._given_up for slot in gap.slots}
         for known in self._known.values():
             for claim in self._binding(known, known.claims):
@@ -450,7 +450,7 @@ class LedgerComparison:
     # -- the next ledger -----------------------------------------------------------------------------------------
 
     def next_ledger(self, stored: t.Collection[Key], images: t.Iterable[str]) -> Ledger:
-        """Return the ledger of a point with copies of these items, and the images of these services."""
+        """Build the ledger for the new point, which stores these items and the images of these services."""
         entries = {key: self._carried(known) for key, known in self._known.items()}
         for item in self._swarm.items:
             lineage = self.lineages[item.key]
@@ -500,7 +500,7 @@ def _suspicion(gap: MissingData) -> str:
 
 
 def _job_advice(service: Service) -> str:
-    """Return a further sentence for a service that behaves like a job without being declared one; otherwise empty."""
+    """Return the advice to declare a service a job, if it behaves like one and is not declared; otherwise empty."""
     if not service.facts.runs_to_completion or is_declared_job(service.spec):
         return ""
     return say.text(t". If it is a job that may run on any node, say so: {declare_job_command(service.name)}")

@@ -13,7 +13,7 @@ from ..sources.swarm_data import SwarmData
 
 
 class SilentNodes:
-    """The silent nodes on which no task has selected data. One is harmless only if a backup has seen it without data.
+    """Judges the silent nodes on which no task has selected data. Such a node is harmless only if a backup has seen it without data.
 
     Attributes:
         bare: The IDs of the nodes without data, for the next ledger.

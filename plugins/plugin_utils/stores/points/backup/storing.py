@@ -46,7 +46,7 @@ def open_repository(
     hosts: t.Sequence[str] = (),
     labels: t.Collection[str] = (),
 ) -> OpenedRepository:
-    """Open or create the repository, and read the ledgers and reviews of these swarms.
+    """Open or create the repository for a backup, and read the ledgers and reviews of these swarms.
 
     `hosts` are those of the first swarm that need their store, and `labels` are the labels of that swarm.
 
@@ -90,7 +90,7 @@ def open_repository(
 def _continue_secondary(
     opened: OpenedRepository, cluster_id: str, secondaries: t.Iterable[Repository], known: t.Container[str]
 ) -> None:
-    """Take the ledger and review of a swarm without a point from the secondary repository with its newest one.
+    """Take the ledger and review from the secondary repository with a swarm's newest point, if the main one has none.
 
     Data that was lost together with the main repository would otherwise be forgotten in all of them. Raises
     CopyFailed if a repository that has existed cannot be opened, because no later backup looks there.
@@ -173,7 +173,7 @@ def store(
     sheet_of: t.Callable[[Readiness], str] | None = None,
     takes_all: bool = False,
 ) -> StoredPoint:
-    """Write the manifest after all snapshots, and apply retention. `staging` is an empty, temporary directory.
+    """Store a recovery point by writing its manifest after all snapshots, and apply retention. `staging` is an empty, temporary directory.
 
     The stored point has full snapshot IDs, and a failure for each snapshot that is missing or damaged. With `takes_all`, retention
     applies to the points of all series. Given `sheet_of`, which writes the recovery sheet, the result has the readiness.
@@ -250,7 +250,7 @@ def _future_warnings(listing: RepositoryListing, point: Point) -> t.Iterator[str
 
 
 def _share_kept_copies(catalog: Catalog, listing: RepositoryListing, point: Point) -> Point:
-    """Add the kept copies of a backup that has finished meanwhile. If its point is the newer one, amend that too."""
+    """Add to a point the kept copies of another backup that has finished meanwhile. If that point is newer, amend it too."""
     if not point.review or not listing.points or listing.points[0].id == point.review.follows:
         return point
     newest = listing.points[0]

@@ -71,7 +71,7 @@ class Composition:
         self.point = self._composed()
 
     def may_gain(self, alike: Point | None) -> bool:
-        """Whether an older point could provide a better copy.
+        """Whether an older point could provide a better copy or a missing image, and so is worth reading.
 
         `alike` is a point with the same contents, if one has been read.
         """
@@ -83,7 +83,7 @@ class Composition:
     # -- which data ----------------------------------------------------------------------------------------------
 
     def _wanted(self) -> tuple[set[str], set[str]]:
-        """Return the lineages of the current data, and those of the retired data."""
+        """Return the lineages to restore: those of the current data, and those of the retired data."""
         current = set(self._points[0].copies)
         if not self._scope.with_older:
             return current, set()
@@ -130,7 +130,7 @@ class Composition:
     # -- which copies --------------------------------------------------------------------------------------------
 
     def _whole_dumps(self, best: t.Mapping[str, JudgedPoint]) -> dict[str, JudgedPoint]:
-        """Choose a dump for all its volumes if a mounted volume needs it, even if some have newer copies of their files."""
+        """Choose the dump for all volumes that it covers if a mounted one needs it, even if some have newer copies of their files."""
         found: dict[str, JudgedPoint] = {}
         for lineage, origin in best.items():
             coverage = self._known[lineage].coverage if lineage in self._known else None

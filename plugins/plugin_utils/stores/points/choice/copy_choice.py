@@ -25,7 +25,7 @@ _FROM = "swarm_data_from"
 
 
 class CopyChoice:
-    """The choices of one restore. `preferred` is the value of swarm_data_from. Methods raise Refused.
+    """Chooses among several copies of one volume or path in a restore. `preferred` is the value of swarm_data_from. Methods raise Refused.
 
     Attributes:
         lines: Plan lines about the copies that were not chosen.
@@ -64,7 +64,7 @@ class CopyChoice:
         return say.options({_FROM: {choice.source: self._point.hostname(choice.node_id) for choice in chosen}})
 
     def selected(self, selectors: t.Iterable[Selector], omitted_nodes: t.Container[str], attempted: str) -> list[Copy]:
-        """Return the copies that are named, with those of the same dump and those of the paths inside them."""
+        """Return the copies that the selectors name, plus those of the same dump and of the paths inside them."""
         point = self._point
         wanted: set[str] = set()
         for selector in selectors:
@@ -86,7 +86,7 @@ class CopyChoice:
         return [copy for copy in point.copies if copy.snapshot in wanted]
 
     def single(self, selector: Selector, attempted: str) -> Copy:
-        """Return the one copy that is named: the preferred one, else the one that was in use."""
+        """Return the single copy that a selector names: the preferred one, else the one that was in use."""
         point = self._point
         found = _current(selector, point)
         found = [copy for copy in found if copy.source == selector.text] or found
@@ -121,7 +121,7 @@ class CopyChoice:
             self.lines.append(line)
 
     def resolved(self, targets: t.Iterable[RestoreTarget], attempted: str) -> list[RestoreTarget]:
-        """Keep one copy for each destination: the preferred one, else the one that was in use."""
+        """Keep one restore target for each host and name: that of the preferred copy, else of the copy that was in use."""
         by_place: dict[tuple[str, LocalData], list[RestoreTarget]] = collections.defaultdict(list)
         for target in targets:
             by_place[target.host, target.data].append(target)
@@ -134,7 +134,7 @@ class CopyChoice:
     def _winner(
         self, rivals: t.Sequence[RestoreTarget], in_use: t.Container[LocalData], attempted: str
     ) -> RestoreTarget:
-        """Choose among the copies for one location.
+        """Choose which of several copies for the same host and name is restored.
 
         A copy is stale only if a task used another copy of that name; a standalone container's copy is not.
         """

@@ -31,7 +31,7 @@ from .copy_choice import matching_copies, named_copies
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """What a run asks of the repository."""
+    """The recovery point and the data that a run asks for."""
 
     point: t.Any = "latest"  #: swarm_recovery_point
     named: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)  #: swarm_data_points
@@ -42,7 +42,7 @@ class Wanted:
 
 
 class PointHistory:
-    """The recovery points of one swarm, up to a chosen one. Methods raise SwarmError."""
+    """Chooses the copies to restore from a swarm's recovery points, up to a chosen one. Methods raise SwarmError."""
 
     def __init__(
         self,
@@ -69,7 +69,7 @@ class PointHistory:
         return self._chosen(None)
 
     def best_for_swarm(self) -> ChosenPoint:
-        """Choose like best_with_archive(), without reading the archive. The point has an archive only if one is good."""
+        """Choose the copies and the newest good archive for a swarm restore, without reading it. If none is good, the point has none."""
         failed = self._judgement.review.of(ARCHIVE).failed
         for listed in self._candidates:
             judged = None if listed.id in failed else self._readable(listed)
@@ -79,7 +79,7 @@ class PointHistory:
         return dataclasses.replace(chosen, point=dataclasses.replace(chosen.point, archive=None))
 
     def best_with_archive(self, directory: Path, failed: t.Container[str] = ()) -> ChosenPoint:
-        """Choose like best(), and extract the newest good archive into a directory.
+        """Choose the copies to restore, and extract the newest good archive into a directory.
 
         `failed` has the points whose archive failed verification.
         """
@@ -152,7 +152,7 @@ class PointHistory:
         return composition
 
     def _fixed(self) -> tuple[dict[str, JudgedPoint], dict[str, JudgedPoint]]:
-        """Return by lineage the points that the user or an unfinished restore prescribes, and those of the data that was copied together with it.
+        """Return by lineage the points that the user or an unfinished restore prescribes, and the points for data copied with it.
 
         What the user names overrides the choice of an unfinished restore.
         """

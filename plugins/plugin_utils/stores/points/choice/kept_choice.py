@@ -21,7 +21,7 @@ IMAGE_ONLY: Json = {"request": "image", "points": {}}
 
 
 class KeptChoice:
-    """The copies of one run.
+    """The copies that one run of restore_data has chosen, in the form that the labels of its services record.
 
     `point` has the present revisions, `wanted` is swarm_recovery_point, and `in_place` is a result of in_place_request().
     """
@@ -40,7 +40,7 @@ class KeptChoice:
                 self._writers.setdefault(use.service, set()).update(writers)
 
     def of(self, service: Service) -> Json:
-        """Return the choice to record in the label of a service."""
+        """Return the chosen points and revisions to record in the label of a stopped service."""
         writers = sorted(self._revisions.keys() & self._writers.get(service.name, {service.name}))
         return {
             "request": self._request,
@@ -83,7 +83,7 @@ def kept_points(services: t.Iterable[Service], wanted: t.Any) -> dict[str, str]:
 
 
 def recorded_choice(spec: Json) -> Json:
-    """Read the choice from the label of a service.
+    """Read from a service's label which copies an unfinished restore has chosen.
 
     Empty unless a restore of release 1.2.0 or later has stopped the service.
     """

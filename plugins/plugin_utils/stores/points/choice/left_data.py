@@ -22,7 +22,7 @@ from .target import RestoreTarget
 def copies_of_strayed_services(
     chosen: ChosenPoint, targets: t.Iterable[RestoreTarget], hosts: t.Mapping[str, HostStorage]
 ) -> dict[str, list[DataCopy]]:
-    """Return by host the copies that it will have of the services whose tasks may have moved away from their data.
+    """Return by host the data copies that a restore gives to the services whose tasks may have left their data.
 
     Those that the point counts for a task were current at its time. A later decision on a surviving host outranks that.
     """

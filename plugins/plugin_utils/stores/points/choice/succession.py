@@ -24,7 +24,7 @@ NONE = "none"
 
 @dataclasses.dataclass
 class Succession:
-    """Which host replaces which node.
+    """The mapping from the nodes of a lost swarm to the hosts that replace them.
 
     Attributes:
         infos: The hosts that may replace a node.
@@ -45,7 +45,7 @@ class Succession:
     def of(
         cls, nodes: t.Sequence[PointNode], infos: HostInfos, typed: t.Mapping[str, t.Any], variable: str
     ) -> Succession:
-        """Match by the user's map, else by node ID, host name or inventory name. Raises Refused for an unknown name."""
+        """Match nodes to hosts by the user's map, else by node ID, host name or inventory name. Raises Refused for an unknown name."""
         found = cls(nodes, infos, variable)
         for old, new in typed.items():
             for node in found._nodes_named(str(old).strip()):
@@ -89,7 +89,7 @@ class Succession:
         return {self.name_of(node_id): self.hosts.get(node_id, NONE) for node_id in sorted(self.given)}
 
     def option_with(self, hosts: t.Mapping[str, str]) -> str:
-        """Return the option that also maps these node IDs. It repeats the user's map, which it replaces."""
+        """Return the -e option that maps these node IDs to hosts. It repeats the user's map, which it replaces."""
         added = {self.name_of(node_id): host for node_id, host in hosts.items()}
         return say.options({self.variable: {**self.given_map(), **added}})
 

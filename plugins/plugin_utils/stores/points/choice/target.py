@@ -16,7 +16,7 @@ from ..point.manifest import Copy, Point
 
 @dataclasses.dataclass(frozen=True)
 class RestoreTarget:
-    """Where a copy is restored."""
+    """A copy, with the host and the name under which it is restored."""
 
     copy: Copy
     host: str

@@ -27,7 +27,7 @@ REMARKS = (_EXCLUDED, SUSPECT, COMPANION)
 
 
 def contents_of(point: Point, judgement: Judgement | None = None) -> Contents:
-    """Summarize the contents of a point.
+    """Summarize a point as a set of strings: its lineages, archive, images, exclude patterns and flaws.
 
     Without a judgement, it has only the flaws that were known when the point was stored.
     """
@@ -58,7 +58,7 @@ def excludes_of(contents: Contents) -> t.Mapping[str, t.AbstractSet[str]]:
 
 
 def other_contents(point: Point) -> dict[str, str]:
-    """Return the names of a point's archive and images."""
+    """Map the contents entries for a point's archive and images to their descriptions."""
     images = [IMAGE + name for image in point.images for name in image.services]
     return {item: describe(item, {}) for item in ([ARCHIVE, *images] if point.archive else images)}
 

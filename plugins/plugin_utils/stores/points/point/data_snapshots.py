@@ -27,7 +27,7 @@ def store_of(snapshot: t.Mapping[str, t.Any]) -> str:
 
 
 class DataSnapshots:
-    """The listing of one repository.
+    """The data snapshots and seals in the stores of one repository, by recovery point.
 
     Attributes:
         data, seals: The IDs of these snapshots, by the ID of their point.
@@ -55,5 +55,5 @@ class DataSnapshots:
                     self._without_sealing_tag.add(point)
 
     def has_no_point(self, identifier: str) -> bool:
-        """Whether it is proven that no point was written for this data, or that it has been removed."""
+        """Whether data snapshots with this ID provably have no recovery point: none was written, or it has been removed."""
         return not self.seals.get(identifier) and identifier not in self._without_sealing_tag

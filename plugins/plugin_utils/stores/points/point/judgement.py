@@ -23,7 +23,7 @@ _COMPANION = Doubt(Flaw.COMPANION, "it belongs together with data that is missin
 
 @dataclasses.dataclass(frozen=True)
 class Judgement:
-    """What is known of the copies of one swarm in one repository. judging.read_judgement() gathers it."""
+    """The review and the known damage that decide which copies of one swarm are suspect. judging.read_judgement() gathers it."""
 
     review: Review = dataclasses.field(default_factory=Review)  #: the newest one
     #: The snapshots that the repository cannot restore, by the ID of their point.

@@ -16,7 +16,7 @@ _MOST_DAYS = 10**6
 
 
 def date_after(point_id: str, days: int) -> str:
-    """Return the date in UTC, some days after a point."""
+    """Return the UTC date that lies a number of days after a recovery point."""
     return moment_text(moment(created_of(point_id)) + min(days, _MOST_DAYS) * 86400)[:10]
 
 
@@ -61,7 +61,7 @@ def expiry_of(baseline: CopyBaseline, kept: KeptCopy) -> str:
 
 
 def with_kept_of(review: Review, other: Review) -> Review:
-    """Add the kept copies of another review. Of two dates, the later counts."""
+    """Merge the kept copies of another review into a review. Of two expiry dates, the later counts."""
     baselines = dict(review.data)
     for lineage, theirs in other.data.items():
         if not theirs.kept:

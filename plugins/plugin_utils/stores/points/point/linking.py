@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Group things that have something in common, directly or through others. Pure."""
+"""Group items that share a key, directly or through other items. Pure."""
 
 from __future__ import annotations
 

@@ -118,7 +118,7 @@ class Copy(StoredData):
 
     @property
     def is_optional(self) -> bool:
-        """Whether it is of a read-only bind mount that nobody has named. It is restored only where it is missing."""
+        """Whether this is the copy of a read-only bind mount that nobody has named. It is restored only where it is missing."""
         return self.lineage.startswith(OPTIONAL_LINEAGE)
 
     @property
@@ -127,7 +127,7 @@ class Copy(StoredData):
 
     @property
     def selector(self) -> str:
-        """How a user names its data."""
+        """The name by which a user selects the data of this copy."""
         return self.data.selector
 
 
@@ -149,12 +149,12 @@ class SavedImage:
 
     @property
     def key(self) -> str:
-        """What identifies its content. In the containerd store, all architectures of an image have the same ID."""
+        """The key that identifies the image's content. In the containerd store, all architectures of an image have the same ID."""
         return f"{self.id}/{self.architecture}" if self.architecture else self.id
 
     @property
     def is_optional(self) -> bool:
-        """Whether neither the user nor a dump has asked for it, so that it never fails a run."""
+        """Whether neither the user nor a dump has asked for this image, so that it never fails a run."""
         return bool(self.optional_node_ids) and set(self.node_ids) <= set(self.optional_node_ids)
 
     def as_on(self, node_id: str) -> SavedImage:
@@ -162,7 +162,7 @@ class SavedImage:
         return dataclasses.replace(self, node_ids=[node_id]) if node_id in self.optional_node_ids else self
 
     def matches(self, reference: str) -> bool:
-        """Whether it was saved under the tag or the ID that a spec names."""
+        """Whether this image was saved under the tag or the ID that a spec names."""
         parsed = ImageReference.parse(reference)
         return self.id.startswith(parsed.id) if parsed.id else parsed.local_tag in self.tags
 
@@ -219,7 +219,7 @@ class BindSource:
 
 @dataclasses.dataclass(frozen=True)
 class MountRoute:
-    """How services reach a path of their host that has no copy of its own."""
+    """The links and directories by which services reach a host path that has no copy of its own."""
 
     source: str  #: with the templates that depend on the node
     services: list[str]  #: names
@@ -230,7 +230,7 @@ class MountRoute:
 
 @dataclasses.dataclass(frozen=True)
 class Coverage:
-    """Whether known data is still used and backed up."""
+    """The record of whether a known volume or bind mount is still mounted and backed up."""
 
     is_mounted: bool  #: by a service
     is_expendable: bool = False  #: whether it is declared disposable or shared, or is only read
@@ -304,7 +304,7 @@ class CheckedCopy:
 
 @dataclasses.dataclass(frozen=True)
 class KeptCopy:
-    """A copy from before a possible loss, which retention keeps for a time."""
+    """A copy from before a possible data loss, which retention keeps for a time."""
 
     point: str
     size: int
@@ -355,7 +355,7 @@ class CopyBaseline:
 
     @property
     def losses(self) -> list[KeptCopy]:
-        """The kept copies that are more than a precaution, and that the main repository has."""
+        """The kept copies from before a suspected loss that the main repository still has, without mere precautions."""
         return [kept for kept in self.kept if not (kept.is_precaution or kept.is_removed)]
 
     def was_failing(self, service: str) -> bool:
@@ -365,7 +365,7 @@ class CopyBaseline:
 
 @dataclasses.dataclass(frozen=True)
 class Review:
-    """The quality record of a swarm's copies. Each backup updates the record of the previous point."""
+    """The record of which copies of a swarm are good, failed or kept. Each backup updates the record of the previous point."""
 
     data: dict[str, CopyBaseline] = dataclasses.field(default_factory=dict)  #: by lineage, or `archive`
     version: int = REVIEW_VERSION
@@ -449,7 +449,7 @@ class Point:
 
     @property
     def printed_failures(self) -> t.Iterator[str]:
-        """The stored failures, with their commands typed again, so that these get the options of this run."""
+        """The stored failure messages, with this run's options added to the commands in them."""
         for failure in self.failures:
             for found in reversed(list(_STORED_COMMAND.finditer(failure))):
                 command = say.command(t"{say.playbook(found[1])}{say.literal(found[2])}")
@@ -472,7 +472,7 @@ class Point:
 
     @property
     def size(self) -> int:
-        """Bytes of content, before deduplication."""
+        """The size of all copies and images in bytes, before deduplication."""
         sizes = {copy.snapshot: copy.size for copy in self.copies}
         return sum(sizes.values()) + sum(image.size for image in self.images)
 
@@ -536,7 +536,7 @@ class Point:
         return f"{known.data} on {known.hostname}" in self._skipped_subjects
 
     def has_selected(self, known: KnownData) -> bool:
-        """Whether its backup tried to store data of which it has no copy."""
+        """Whether this point's backup tried to store a known volume or path, of which it has no copy."""
         if known.coverage:
             return not known.coverage.unselected_since
         return not (self.is_complete or known.is_retired or self.is_skipped(known))
@@ -573,7 +573,7 @@ class Point:
         return next((node.hostname for node in self.nodes if node.id == node_id), node_id)
 
     def names_of(self, snapshots: t.Container[str]) -> list[str]:
-        """Return the copies and images that are in these snapshots, in words."""
+        """Name the copies and images that are in these snapshots."""
         copies = [self.describe(copy) for copy in self.copies if copy.snapshot in snapshots]
         return copies + [
             f"the image of {', '.join(image.services)}" for image in self.images if image.snapshot in snapshots
@@ -603,7 +603,7 @@ def lineage_id(*origin: object) -> str:
 
 
 def _completed(point: Point) -> Point:
-    """Derive what version 1 does not record. Its data is identified by its name and the host name of its node."""
+    """Add the lineages and paths that a version 1 manifest lacks. Its data is identified by its name and the host name of its node."""
     namesakes = collections.Counter(node.hostname for node in point.nodes)
     copies = []
     for copy in point.copies:

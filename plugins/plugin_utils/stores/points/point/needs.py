@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each service needs on a new host, as a manifest records it. docs/reference/recovery_point_format.md describes the format."""
+"""Record in a manifest what each service needs on a new host. docs/reference/recovery_point_format.md describes the format."""
 
 from __future__ import annotations
 

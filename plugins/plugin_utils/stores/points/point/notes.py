@@ -22,13 +22,13 @@ class Note:
     store: str = SHARED_STORE
 
     def days_from(self, time: str) -> float:
-        """Return the absolute distance in days, so that a note dated in the future also counts as old."""
+        """Return the days between this note and a time. The value is absolute, so that a note dated in the future also counts as old."""
         return abs(moment(time) - moment(created_of(self.run))) / 86400
 
 
 @dataclasses.dataclass
 class Notes:
-    """The notes of all swarms in a repository."""
+    """The marker snapshots of all swarms in a repository: uploads, pending prunes, and data for an undo."""
 
     unfinished: list[Note] = dataclasses.field(default_factory=list)  #: of large uploads
     finished: list[Note] = dataclasses.field(default_factory=list)

@@ -11,7 +11,7 @@ import typing as t
 
 
 class PathIndex[T]:
-    """Items by their absolute, normalized paths. An item without a path is never found."""
+    """An index of items by their absolute, normalized paths. An item without a path is never found."""
 
     def __init__(self, items: t.Iterable[tuple[str, T]]) -> None:
         self._at: dict[str, list[T]] = collections.defaultdict(list)

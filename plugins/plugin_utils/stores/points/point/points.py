@@ -48,7 +48,7 @@ def newest_first(points: t.Iterable[ListedPoint], now: float | None = None) -> l
 def choose(
     points: t.Sequence[ListedPoint], wanted: t.Any, cluster_ids: t.Sequence[str], now: float | None = None
 ) -> ListedPoint:
-    """Resolve `latest`, an ID or a time among sorted points. Raises Refused."""
+    """Return the recovery point that `latest`, an ID or a time means, among points sorted newest first. Raises Refused."""
     text = unquoted(wanted)
     attempted = f"choose the recovery point {text}"
     own = _of_one_swarm([point for point in points if point.id == text.upper()] or points, cluster_ids, attempted)

@@ -23,7 +23,7 @@ _EMPTY = 2
 
 
 class JudgedPoint:
-    """A stored point. Its dictionaries are by lineage."""
+    """A stored recovery point with the doubts about its copies. Its dictionaries are by lineage."""
 
     def __init__(self, point: Point, judgement: Judgement) -> None:
         self.point = point

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which services would return after the loss of all hosts, as results and statistics have it. Field names are public."""
+"""The forecast of which services would return after the loss of all hosts, for results and statistics. Field names are public."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ class Readiness:
         return sorted({name for service in self.working for name in service.dependencies})
 
     def accepting(self, entries: t.Iterable[str]) -> Readiness:
-        """Mark the gaps that entries of swarm_accepted_findings name: by service, by subject, or as SERVICE:SUBJECT."""
+        """Mark the gaps as accepted that swarm_accepted_findings names: by service, by subject, or as SERVICE:SUBJECT."""
         accepted = AcceptedFindings(entries)
         services = []
         for service in self.services:
@@ -97,7 +97,7 @@ class Readiness:
         return dataclasses.replace(self, services=services)
 
     def with_tests(self, verified: t.Iterable[Verified]) -> Readiness:
-        """Add how far the newest tested copy of each service's data was tested."""
+        """Add to each service how thoroughly, and when, its data was last verified."""
         in_order = sorted(verified, key=lambda entry: (entry.point, entry.time))
         last = {f"{entry.data} of {entry.hostname}": entry for entry in in_order}
         services = []

@@ -53,7 +53,7 @@ def reviewed(before: Review, point: Point) -> Review:
 
 
 def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) -> CopyBaseline:
-    """Update the baseline of data that the point lacks: keep its last copy if a substitute has replaced it, or renew the copy from before a crash."""
+    """Update the baseline of data that the point lacks: keep its last copy if a substitute replaced it, or renew the pre-crash copy."""
     last = baseline.good
     if last and last.size and is_replaced:
         new = KeptCopy(last.point, last.size, _REPLACED, writers=last.writers, is_precaution=True)
@@ -64,7 +64,7 @@ def _without_new_copy(baseline: CopyBaseline, now: str, *, is_replaced: bool) ->
 
 
 def _newest_without_crash(copies: list[KeptCopy]) -> list[KeptCopy]:
-    """Return a list with the newest of the copies that follow no crash, or an empty one."""
+    """Return the newest kept copy that was made while its services were well, as a list that may be empty."""
     return [copy for copy in copies if copy.writers is WriterState.WELL][-1:]
 
 
@@ -152,7 +152,7 @@ def _with_kept(baseline: CopyBaseline, new: KeptCopy, now: str, *, is_last_good:
 
 
 def _has_routine_losses(baseline: CopyBaseline, now: str) -> bool:
-    """Whether a loss at the point `now` would be at least the third in a row, as in a queue or a rotated log.
+    """Whether data shrinks routinely, like a queue or a rotated log: a loss at the point `now` would be at least the third in a row.
 
     Such a loss causes no warning, and may share a kept copy. The second one may be a wipe after a clean-up.
     """

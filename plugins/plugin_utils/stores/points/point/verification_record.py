@@ -22,7 +22,7 @@ ARCHIVE = "archive"
 
 @dataclasses.dataclass(frozen=True)
 class Verified:
-    """The verification of one copy."""
+    """The result of verifying one copy."""
 
     node_id: str
     hostname: str
@@ -72,7 +72,7 @@ class VerificationRecord:
         return any(entry.is_rejected for entry in self.volumes)
 
     def updated(self, new: t.Iterable[Verified]) -> VerificationRecord:
-        """Replace the entries of these volumes, and keep the others. A failure stays until the same copy passes."""
+        """Return the record with new results in place of the earlier ones for their volumes. A failure stays until the same copy passes."""
         failed = {_key(entry)[:-1] for entry in self.volumes if entry.result == "failed"}
         # Reading a copy does not repeat the test that has failed.
         entries = {_key(entry): entry for entry in new if not (entry.is_only_read and _key(entry)[:-1] in failed)}

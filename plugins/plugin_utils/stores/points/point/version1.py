@@ -15,7 +15,7 @@ _SKIPPED = re.compile(r"(volume|bind mount) (.+?) on (\S+)(?: \((.+?)\))?: (.+)"
 
 
 def _skipped(point: Point) -> t.Iterator[tuple[LocalData, str, str, str]]:
-    """Yield the data, its host name, its users and the reason of each line."""
+    """Parse each `skipped` line of a point into its data, host name, users and reason."""
     for match in filter(None, map(_SKIPPED.fullmatch, point.skipped)):
         yield LocalData(match[1], match[2]), match[3], match[4] or "", match[5]
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Name what a service takes from its engine, and a newly installed engine lacks. Pure."""
+"""Find the engine settings, plugins, networks and volumes that a service needs and a newly installed engine lacks. Pure."""
 
 from __future__ import annotations
 

@@ -129,7 +129,7 @@ class _BlankRestore:
         )
 
     def _copy_for(self, service: str, need: DataNeed) -> Copy | None:
-        """Find the copy for some data: that of the same place, of the same mount on another node, or of a directory around it."""
+        """Find the copy with a service's data: that of the same place, of the same mount on another node, or of a parent directory."""
         found = [self._by_place.get((need.node_id, need.data))]
         found += [self._by_mount.get((service, need.template, slot)) for slot in need.slots if slot]
         if not any(need.slots):
@@ -160,7 +160,7 @@ class _BlankRestore:
             yield RecoveryGap(need.source, problem, need.remedy or _BACK_UP, is_fatal=False)
 
     def _has_other_schedule(self, copy: Copy) -> bool:
-        """Whether the newest backup was a narrow one, and a wider one has stored the data recently."""
+        """Whether another backup schedule covers this data: the newest backup did not select it, and a wider one stored it recently."""
         coverage = self._coverage.get(copy.lineage)
         is_left_to_others = bool(coverage and coverage.unselected_since and not coverage.is_dropped)
         is_left_to_others |= copy.lineage in self._unselected_paths

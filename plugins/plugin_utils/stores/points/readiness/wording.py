@@ -36,7 +36,7 @@ def headline(readiness: Readiness, now: float | None) -> str:
 
 
 def forecast(readiness: Readiness, now: float) -> str:
-    """Return the headline as a sentence that stands on its own."""
+    """Return one sentence on which services would return if all hosts were lost."""
     line = headline(readiness, now)
     return line if readiness.problem else "If all hosts were lost, " + line
 
@@ -54,7 +54,7 @@ def gap_text(service: ServiceReadiness, gap: RecoveryGap) -> str:
 
 
 def gap_remedy(service: ServiceReadiness, gap: RecoveryGap) -> str:
-    """Return the setting that closes a gap, and the one that accepts it."""
+    """Return the advice for a recovery gap: how to close it, and how to accept it."""
     entry = service.entry_accepting(gap)
     return say.text(
         t"{gap.remedy.rstrip('.')}. To accept this gap, add {entry} to swarm_accepted_findings in the inventory"
@@ -62,7 +62,7 @@ def gap_remedy(service: ServiceReadiness, gap: RecoveryGap) -> str:
 
 
 def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
-    """Yield a line on each service, for -v."""
+    """Yield a line on the recovery forecast of each service, for -v."""
     for service in readiness.services:
         parts = [service.outcome if service.was_working else f"was not running, and {service.outcome}"]
         if service.data_time:
@@ -75,7 +75,7 @@ def service_lines(readiness: Readiness, now: float) -> t.Iterator[str]:
 
 
 def report_readiness(play: Play, readiness: Readiness, report: Plan, *, is_required: bool) -> None:
-    """End a report with the readiness. If it is required, a gap or an unknown answer is a failure."""
+    """Append the recovery forecast to a report. If readiness is required, a gap or an unknown answer is a failure."""
     line = headline(readiness, play.now)
     report.lines += [*service_lines(readiness, play.now), detail(line)]
     report.verdict.append(say.prefixed("  ", forecast(readiness, play.now)))

@@ -54,7 +54,7 @@ class SoundPoints:
         judgement: Judgement,
         written: t.Mapping[ListedPoint, Contents] | None = None,
     ) -> None:
-        """Check the listed points. `written` has the point that this run has just stored."""
+        """Sort out which of the listed points are sound. `written` has the point that this run has just stored."""
         self.contents: dict[ListedPoint, Contents] = dict(written or {})
         self.problems: list[str] = []
         proven = {_kind(new, judgement): contents for new, contents in self.contents.items()}

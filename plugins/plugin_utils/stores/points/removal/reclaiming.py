@@ -26,7 +26,7 @@ def waiting_uploads(notes: Notes, now: str) -> list[Note]:
 
 
 def reclaim_if_due(catalog: Catalog, notes: Notes, point: Point, *, has_removed: bool) -> list[str]:
-    """Prune after retention if enough data is unused or space is short, or else note that it is pending. Returns lines for the report."""
+    """Prune after retention if enough data is unused or space is short, or else record a pending prune. Returns report lines."""
     uploads = waiting_uploads(notes, point.created)
     is_pending = has_removed or bool(notes.unpruned)
     is_due = (

@@ -62,7 +62,7 @@ class Series:
 
 
 def with_adoptions(new: Point, older: t.Iterable[ListedPoint], rules: t.Mapping[str, int], *, takes_all: bool) -> Point:
-    """Adopt the points of other series that swarm_prune_all_series spares for a kept copy, so that they go when it expires."""
+    """Add to this run's series the foreign points that swarm_prune_all_series spares for a kept copy, so that they go when it expires."""
     review = new.review
     if not review or not (takes_all or review.adopted):
         return new
@@ -98,7 +98,7 @@ class RetentionDecision:
 def judge(
     points: t.Mapping[ListedPoint, Contents], new: Point, rules: t.Mapping[str, int], judgement: Judgement
 ) -> RetentionDecision:
-    """Apply the rules to the points of one series, including the new one.
+    """Decide which points of one series, including the new one, retention removes and which it spares.
 
     Of data that is no longer backed up, of paths that are now excluded, and of the images of existing services, only the newest copies stay.
     """
@@ -146,7 +146,7 @@ def judge(
 def _needed(
     item: str, newest_first: t.Mapping[ListedPoint, Contents], rules: t.Mapping[str, int]
 ) -> dict[ListedPoint, KeepReason]:
-    """Return the points that stay for one item. Suspect copies are counted on their own, and go once a good one is newer."""
+    """Return the points to keep for one volume, image or archive. Suspect copies count on their own, and go once a good one is newer."""
     good = [point for point, own in newest_first.items() if SUSPECT + item not in own]
     recent = [point for point in newest_first if not good or point.id > good[0].id]
     restorable = [point for point in good if COMPANION + item not in newest_first[point]]
@@ -201,5 +201,5 @@ def _kept_of(newest_first: tuple[ListedPoint, ...], rules: tuple[tuple[str, int]
 
 
 def is_overdue(identifier: str, new: ListedPoint) -> bool:
-    """Whether a backup with this ID has ended by now, with or without a point."""
+    """Whether a backup with this ID began over a day before the new point, and so must have ended."""
     return bool(created_of(identifier)) and moment(created_of(identifier)) < moment(new.created) - _ABANDONED

@@ -61,7 +61,7 @@ def with_details(lines: t.Iterable[str], details: t.Container[str]) -> list[str]
 
 
 def choice_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> list[str]:
-    """Explain where the archive or these copies are suspect, or do not come from the newest point."""
+    """Return plan lines on the archive and the copies that are suspect, or do not come from the newest point."""
     point = chosen.point
     by_lineage = {copy.lineage: copy for copy in copies}
     lines = []
@@ -123,7 +123,7 @@ def _untested_warnings(point: Point, copies: t.Iterable[Copy]) -> t.Iterator[str
 
 
 def older_data(point: Point, copy: Copy) -> dict[str, str]:
-    """Return a warning for each service of a copy that is older than its point, by the service's name."""
+    """Return a warning for each service that gets a copy older than the restored point, by the service's name."""
     sentences = {}
     for name in sorted({use.service for use in copy.uses}) if "" < copy.point < point.id else ():
         change = "It is not known whether its spec or secrets changed since"
@@ -159,7 +159,7 @@ def _change_since(point: Point, copy: Copy, name: str, service: ServiceDataInfo)
 
 
 def _changed_parts(then: Revision, now: Revision) -> str:
-    """Name what has provably changed. The digests of releases before 1.4.0 also differ without a change."""
+    """Say whether a service's spec or secrets have provably changed. Digests from before 1.4.0 also differ without a change."""
     if not (then.normal_spec and now.normal_spec):
         return ""
     changes = {"spec": then.normal_spec != now.normal_spec, "secrets": then.secret_names != now.secret_names}
@@ -167,7 +167,7 @@ def _changed_parts(then: Revision, now: Revision) -> str:
 
 
 def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.Iterator[str]:
-    """Offer each copy from before a possible loss. Only the user knows which of them has the wanted data."""
+    """Yield plan lines that offer each kept copy from before a possible loss. Only the user knows which has the wanted data."""
     point = dataclasses.replace(chosen.point, copies=list(copies))
     review = point.review or Review()
     offered = set()
@@ -195,7 +195,7 @@ def _kept_lines(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> t.
 
 
 def kept_copy_offers(play: Play, chosen: ChosenPoint, copies: t.Sequence[Copy]) -> dict[str, list[str]]:
-    """Return by service the advice for a failure on these copies: to restore the newest kept copy from before each."""
+    """Return by service the advice to restore the newest earlier kept copy, in case the service fails on these copies."""
     point = dataclasses.replace(chosen.point, copies=list(copies))
     offers = collections.defaultdict(list)
     for group in copied_together(point):
@@ -237,7 +237,7 @@ def _command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.
 
 
 def _restore_command(play: Play, point: Point, points: t.Mapping[str, str], restored: t.Sequence[Copy]) -> str:
-    """Return the command that reads the same swarm as this run, and takes data from other points."""
+    """Return the restore_data command that takes data from other recovery points of the same swarm."""
     variables: dict[str, object] = {_POINTS: points}
     if any(copy.is_network for copy in restored):
         variables["restore_data_network"] = "true"

@@ -21,7 +21,7 @@ from ..point.path_index import PathIndex
 
 @dataclasses.dataclass(frozen=True)
 class RouteStep:
-    """An entry of the option `routes` of swarm_data_restore."""
+    """A link or a disposable directory to create on a host: an entry of the option `routes` of swarm_data_restore."""
 
     source: str
     route: list[Waypoint]

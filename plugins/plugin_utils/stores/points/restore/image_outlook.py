@@ -13,7 +13,7 @@ from ..point.manifest import ImageOrigin, Point
 
 @dataclasses.dataclass(frozen=True)
 class ImageOutlook:
-    """All fields are empty if the point has the image, or has not recorded its origin."""
+    """How a blank host would get a service's image. All fields are empty if the point has the image, or lacks its origin."""
 
     problem: str = ""  #: a clause: why the hosts could neither load nor pull it
     remedy: str = ""  #: what closes that gap in later backups
@@ -42,7 +42,7 @@ def image_outlook(point: Point, service: str) -> ImageOutlook:
 
 
 def _is_loadable(point: Point, service: str, origin: ImageOrigin) -> bool:
-    """Whether the point has the very versions that the service ran, even if they were saved for another service."""
+    """Whether the point has the exact image versions that a service ran, even if they were saved for another service."""
     digest = ImageReference.parse(origin.reference).digest
     ids = [digest] if digest else origin.ids  # only the containerd store keeps a digest, as the image's ID
     if not ids:  # a cleanup had removed it from the nodes

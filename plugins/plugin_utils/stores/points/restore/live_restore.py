@@ -41,7 +41,7 @@ _MAP = "restore_data_nodes"
 
 @dataclasses.dataclass(frozen=True)
 class ServiceStep:
-    """An entry of the option services of swarm_data_services."""
+    """One service to stop and start again, with its nodes: an entry of the option services of swarm_data_services."""
 
     id: str
     nodes: list[str]  #: IDs: the node of each slot, or those on which a global service stops
@@ -58,7 +58,7 @@ class ServiceStep:
 
 
 class LiveRestore:
-    """The restore of some copies of a point into a running swarm. Raises Refused.
+    """The plan to restore some copies of a point into a running swarm. Raises Refused.
 
     Args:
         named: What the user has asked to restore.
@@ -164,7 +164,7 @@ class LiveRestore:
 
     @functools.cached_property
     def _located(self) -> dict[str, dict[int, str]]:
-        """By service and slot, the node that certainly has its current data."""
+        """The node that certainly has the current data of each task, by service and slot."""
         found: dict[str, dict[int, str]] = collections.defaultdict(dict)
         for task in self._swarm.locate():
             if task.home and task.is_certain and not task.stays_behind:
@@ -272,7 +272,7 @@ class LiveRestore:
 
     @functools.cached_property
     def unrestored(self) -> dict[str, list[tuple[str, LocalData]]]:
-        """By service name, the host and the local data of its tasks that no target replaces."""
+        """The local data that each service's tasks use and this restore does not replace, with its host."""
         paths = PathIndex((self._path_of(data, self._node_of[host].id), host) for host, data in self._restored)
         starts = {step.id: step.nodes for step in self.services}
         found = {}
@@ -315,7 +315,7 @@ class LiveRestore:
         raise Refused(ATTEMPTED, "; ".join(f"job {name} is running on that data" for name in names), remedy)
 
     def _can_start(self, service: Service, treatment: Treatment) -> bool:
-        """Whether a service is restarted. One that is broken, only shares the data and fits no node is not.
+        """Whether a service is started again. A broken one that only shares the data and fits no node is not.
 
         It cannot access the data.
         """

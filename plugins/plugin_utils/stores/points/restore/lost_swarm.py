@@ -58,7 +58,7 @@ class DataRestored(Plan):
     kept: list[str] = dataclasses.field(default_factory=list)  #: sentences on the data that stays instead of its backup
 
     def report_kept(self, report: Plan) -> None:
-        """Name the kept data in a final report, and in its verdict if it has one."""
+        """Add the data that was kept instead of restored to a final report, and to its verdict if it has one."""
         report.lines += map(detail, self.kept) if report.verdict else self.kept
         report.verdict += [say.text(t"  {sentence}") for sentence in self.kept if report.verdict]
         report.closing_warnings += self.closing_warnings  # of a dry run: a registered outcome has printed its own
@@ -66,7 +66,7 @@ class DataRestored(Plan):
 
 @dataclasses.dataclass
 class DataPlan:
-    """The data that each host restores."""
+    """The plan of which data each host restores."""
 
     hosts: dict[str, HostSteps] = dataclasses.field(default_factory=dict)
     lines: list[str] = dataclasses.field(default_factory=list)
@@ -91,7 +91,7 @@ class DataPlan:
         is_wanted: t.Callable[[t.Collection[str]], bool] = lambda services: True,
         environments: Environments | None = None,
     ) -> DataPlan:
-        """Plan the copies and images for whose services, by name, `is_wanted` is true. Raises Refused."""
+        """Plan the restore of the copies and images of the services for which `is_wanted` is true. Raises Refused."""
         point = chosen.point
         wanted: list[Copy] = []
         for stored in point.copies:
@@ -142,7 +142,7 @@ class DataPlan:
         return plan
 
     def _add_lost_images(self, point: Point, is_wanted: t.Callable[[t.Collection[str]], bool]) -> None:
-        """Name the images that blank hosts can neither load nor pull."""
+        """Add warnings to the plan for the images that blank hosts can neither load nor pull."""
         services = collections.defaultdict(list)
         for name, origin in point.image_origins.items():
             if is_wanted([name]) and (problem := image_outlook(point, name).problem):
@@ -182,7 +182,7 @@ class DataPlan:
     def _add_bind_sources(
         self, point: Point, succession: Succession, is_wanted: t.Callable[[t.Collection[str]], bool]
     ) -> None:
-        """Let each host look for the paths that the tasks of its node have bound."""
+        """Add to each host's steps the bind mount sources that must exist there for the tasks of its node."""
         for bind in point.bind_sources if point.ledger else version1.bind_sources(point):
             info = succession.infos.get(succession.hosts.get(bind.node_id, ""))
             if info is None or info.is_silent or not is_wanted([bind.service]):
@@ -193,7 +193,7 @@ class DataPlan:
                 steps.required_paths[path] = sorted({*steps.required_paths.get(path, ()), bind.service})
 
     def _add_network_paths(self, play: Play, copies: t.Iterable[Copy]) -> None:
-        """Let each host check that the network storage which it mounts, and which had files, is not empty now."""
+        """Add to each host's steps the mounted network paths that had files at the backup, and so must not be empty."""
         if play.shared.swarm_allow_empty_volumes:
             return
         filled = {posixpath.normpath(copy.source) for copy in copies if copy.is_network and copy.size}
@@ -217,7 +217,7 @@ class DataPlan:
                 )
 
     def _add_read_paths(self, targets: t.Iterable[RestoreTarget]) -> None:
-        """Note the hosts on which the readers of each path may run: those that get it, or whose node had mounted it."""
+        """Record the hosts on which a service may read each restored path: those that get it, or whose node had mounted it."""
         for target in targets:
             for use in target.copy.uses:
                 if target.copy.kind == "volume" or not use.read_only or not any(use.slots) or "{{" in use.template:
@@ -239,7 +239,7 @@ class DataPlan:
             steps.aliased += routes.data_on(host, step)
 
     def sources(self, host: str, kind: str) -> list[str]:
-        """Return the volumes, or the bind mounts, that a host will have."""
+        """Return the names of the volumes, or the paths of the bind mounts, that are restored on a host."""
         snapshots = self.hosts[host].snapshots if host in self.hosts else []
         return [data.source for snapshot in snapshots for data in snapshot.data if data.kind == kind]
 
@@ -272,7 +272,7 @@ class DataPlan:
         return Plan(lines=lines, failures=[*found.failures, *self._empty_shares(play)])
 
     def kept(self, play: Play, name: str, *, is_done: bool = True) -> DataRestored:
-        """Name the data that a registered result keeps instead of its backup, with the command that takes the backup."""
+        """Report the data that hosts keep instead of restoring it, with the command that restores the backup instead."""
         kept = DataRestored()
         for (reason, severity, point), places in self._kept_places(play, name).items():
             names = abridged(f"{data} on {host}" for host, data in places)
@@ -321,7 +321,7 @@ class DataPlan:
         return places
 
     def outcome(self, play: Play) -> DataRestored:
-        """Return the result of restored(), or the data that the dry run has kept if there was nothing to restore.
+        """Return the final outcome of the data restore, or the data that the dry run has kept if there was nothing to restore.
 
         For a service that has its data and does not run, it offers a kept copy.
         """
@@ -335,7 +335,7 @@ class DataPlan:
         return bool(self.refusals) or (bool(self.hosts) and restoring.has_work(play, "data_checked"))
 
     def restored(self, play: Play, operation: str = "restore") -> DataRestored:
-        """Return the outcome of roles/swarm/tasks/data/restore.yml."""
+        """Report which data was restored and what failed, from the results of roles/swarm/tasks/data/restore.yml."""
         found = restoring.describe(play, "data_restored", self.hosts, is_done=True)
         if found.failures:
             found.failures.append("No task was started. Run the same command again: what was restored stays.")

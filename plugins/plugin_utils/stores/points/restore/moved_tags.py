@@ -66,7 +66,7 @@ class MovedTags:
                 self._dump_images.setdefault(name, []).append(image)
 
     def find(self, name: str, *, gets_data: bool = False) -> t.Iterator[MovedTag]:
-        """Yield each node on which the service's tag names another image than at the backup. Check only services that fail or get data."""
+        """Yield each node on which a service's image tag has moved since the backup. Only services that fail or get data are checked."""
         service = self._swarm.services.get(name)
         if service is None or not (gets_data or _is_failing(service)):
             return

@@ -21,7 +21,7 @@ _EXTRACT = "extract the files with quorate.swarm.restore_files"
 
 
 class NetworkRestore:
-    """The network storage of one run of restore_data. Methods raise Refused.
+    """Plans the restores to network storage in one run of restore_data. Methods raise Refused.
 
     Attributes:
         users: The names of the services that mount any of it.
@@ -85,7 +85,7 @@ class NetworkRestore:
             raise Refused(f"restore {target.data}", cause, remedy)
 
     def add_if_declared(self, target: RestoreTarget) -> None:
-        """Register storage that the user has declared as shared.
+        """Note the services that must stop if a target is declared as shared storage. Refuse to restore it from two nodes.
 
         Storage in swarm_shared_volumes has a copy from each node, but may be one directory for all of them.
         """

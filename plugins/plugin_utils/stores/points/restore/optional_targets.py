@@ -25,7 +25,7 @@ from .live_restore import ServiceStep
 
 
 class OptionalTargets:
-    """The destinations of the optional copies, which avoid the `ordinary` targets. `node_ids` is as for Succession.targets().
+    """Chooses the hosts for the optional copies, avoiding the `ordinary` targets. `node_ids` is as for Succession.targets().
 
     Attributes:
         lines: Plan lines about the copies that are left out.

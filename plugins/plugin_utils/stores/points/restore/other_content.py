@@ -26,7 +26,7 @@ _KEEP = "swarm_data_keep_content"
 
 
 class _Exactness(enum.IntEnum):
-    """How an entry names some data."""
+    """How exactly an entry of the user's choice names some data."""
 
     NONE = 0
     ALL = 1
@@ -63,7 +63,7 @@ class UndecidedData:
         return text
 
     def stopping_advice(self, cluster_id: str) -> str:
-        """Say how to take the backup although containers use the content."""
+        """Return the advice to stop the containers that use the content, before the backup replaces it."""
         return say.text(
             t"{self.host}: before you take the backup of {self.data}, stop {abridged(self.content.containers)}. "
             t"In a running swarm, this command stops the services for you: "
@@ -72,7 +72,7 @@ class UndecidedData:
 
 
 class ContentChoice:
-    """What the user has chosen for this run. Raises Refused for an invalid entry."""
+    """The user's choices between the backup and other content on a host. Raises Refused for an invalid entry."""
 
     def __init__(self, play: Play) -> None:
         self._play = play
@@ -84,7 +84,7 @@ class ContentChoice:
     def option_for(
         self, point: Point, data: t.Sequence[LocalData], services: t.Iterable[str], *, is_prescribed: bool = False
     ) -> str:
-        """Return the value of other_content for a snapshot. The more exact entry wins. Raises Refused if both are equally exact.
+        """Decide a snapshot's option other_content: whether it replaces that content. The more exact entry wins; a tie raises Refused.
 
         Args:
             is_prescribed: Whether swarm_data_points has chosen the snapshot.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the plan of a restore tells the check of the applications about read-only mounts."""
+"""The restored paths that tasks mount read-only, which the plan of a restore passes to the application check."""
 
 from __future__ import annotations
 

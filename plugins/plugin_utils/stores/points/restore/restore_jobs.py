@@ -25,7 +25,7 @@ from ..sources.services import Service
 
 @dataclasses.dataclass(frozen=True)
 class Treatment:
-    """What happens to one service. By default it is stopped, started and waited for."""
+    """Whether a restore stops one service, starts it again and waits for it. By default it is stopped, started and waited for."""
 
     stops: bool = True
     activity: str | None = None  #: for its step in swarm_data_services

@@ -65,7 +65,7 @@ def _variants(point: Point, image: SavedImage) -> list[ImageVariant]:
 
 @dataclasses.dataclass
 class HostSteps:
-    """The options of swarm_data_restore on one host."""
+    """The data, images and paths that one host restores: the options of swarm_data_restore."""
 
     snapshots: list[SnapshotStep] = dataclasses.field(default_factory=list)
     images: list[ImageStep] = dataclasses.field(default_factory=list)
@@ -86,7 +86,7 @@ class HostSteps:
         return [snapshot.data[0].source for snapshot in self.snapshots if snapshot.optional]
 
     def has_choice(self, source: str, *choices: str) -> bool:
-        """Whether a volume or path has one of these values of other_content."""
+        """Whether the option other_content of a volume or path is one of these choices."""
         chosen = (snapshot for snapshot in self.snapshots if snapshot.other_content in choices)
         return any(data.source == source for snapshot in chosen for data in snapshot.data)
 
@@ -104,7 +104,7 @@ def host_steps(
     attempted: str,
     environments: Environments | None = None,
 ) -> dict[str, HostSteps]:
-    """Group targets, and pairs of a host and an image, by host. Raises Refused if two copies have one target."""
+    """Build the restore steps of each host from its targets and images. Raises Refused if two copies have one target."""
     by_snapshot: dict[tuple[str, str], list[RestoreTarget]] = collections.defaultdict(list)
     taken: dict[tuple[str, LocalData], Copy] = {}
     steps: dict[str, HostSteps] = collections.defaultdict(HostSteps)
@@ -182,7 +182,7 @@ def _with_current_marked(targets: t.Sequence[RestoreTarget]) -> list[RestoreTarg
 
 
 def _mounts_of_tasks(copy: Copy) -> set[tuple[str, str]]:
-    """Return each task that used a copy, with the source of its mount."""
+    """Return each task that was using this copy's data, with the source of its mount."""
     return {(task, use.template) for use in copy.uses for task in task_names([use])}
 
 
@@ -196,7 +196,7 @@ def dumping_service(point: Point, copy: Copy) -> str:
 def snapshot_step(
     play: Play, point: Point, targets: t.Sequence[RestoreTarget], environments: Environments | None = None
 ) -> SnapshotStep:
-    """Return the step for all targets of one snapshot. Raises Refused for a dump that cannot be restored correctly."""
+    """Build the step that restores one snapshot to all its targets. Raises Refused for a dump that cannot be restored correctly."""
     first = targets[0].copy
     name = dumping_service(point, first)
     data = [_volume_step(target, name) for target in targets]
@@ -274,7 +274,7 @@ def network_lines(point: Point, copies: t.Iterable[Copy]) -> list[str]:
 
 @dataclasses.dataclass(kw_only=True)
 class HostReports(Plan):
-    """What the hosts have done, or would do. Its failures concern whole hosts."""
+    """The report on what the hosts have restored, or would restore. Its failures concern whole hosts."""
 
     problems: list[str] = dataclasses.field(default_factory=list)  #: the single images and copies that have failed
     without_data: list[str] = dataclasses.field(default_factory=list)  #: the services that mount those copies
@@ -289,7 +289,7 @@ def is_carried_out(play: Play) -> bool:
 
 
 def describe(play: Play, name: str, steps: t.Mapping[str, HostSteps], *, is_done: bool) -> HostReports:
-    """Describe a registered result of swarm_data_restore. Each host that has work and did not succeed is a failure."""
+    """Build the report from a registered result of swarm_data_restore. Each host that has work and did not succeed is a failure."""
     described = HostReports()
     for host, own in steps.items():
         outcome = play.outcome(name, DataRestoreResult, host)
@@ -316,7 +316,7 @@ def add_result(
     is_done: bool,
     is_brief: bool = False,
 ) -> None:
-    """Add a host's result to the reports. With `is_brief`, one row counts the ordinary rows of a long plan."""
+    """Add a host's result of swarm_data_restore to the report. With `is_brief`, one row counts the ordinary rows of a long plan."""
     reports.lines += _table_lines(host, steps, result, is_done=is_done, is_brief=is_brief)
     reports.problems += [say.text(t"{host}: {problem}") for problem in result.failed_images.values()]
     reports.lines += [say.warning(t"{host}: {problem}") for problem in result.skipped_images.values()]

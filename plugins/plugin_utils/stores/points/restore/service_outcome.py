@@ -21,7 +21,7 @@ class _ServiceProblem:
 
 @dataclasses.dataclass(frozen=True)
 class _ApplicationStats:
-    """What is needed of the statistic quorate_applications."""
+    """The problems in the statistic quorate_applications."""
 
     problems: list[_ServiceProblem] = dataclasses.field(default_factory=list)
 
@@ -48,7 +48,7 @@ def failing_services(play: Play) -> set[str]:
 
 
 def kept_copy_advice(failing: t.Iterable[str], offers: t.Mapping[str, t.Sequence[str]]) -> list[str]:
-    """Return closing warnings with the offers of kept_copy_offers() for these services. Each offer appears once."""
+    """Return closing warnings that offer older, kept copies to the failing services. Each offer appears once."""
     services: dict[str, list[str]] = {}
     for name in sorted(failing):
         for offer in offers.get(name, ()):

@@ -38,7 +38,7 @@ def recorded_homes(service: Service) -> list[tuple[int, str]]:
 
 
 def places_to_search(swarm: SwarmData, paths: t.Iterable[str]) -> dict[str, list[Json]]:
-    """Return by host the mounts of services and these paths, where a restore may have staged data outside the existing volumes."""
+    """Return by host the places to search for data that a restore has staged outside existing volumes: mounts and these paths."""
     found: dict[str, list[Json]] = {}
     for node_id in swarm.facts:
         places: dict[LocalData, Json] = {LocalData("bind mount", path): {} for path in paths}
@@ -80,7 +80,7 @@ class _UnfinishedRestore:
 
 
 class UnfinishedRestores:
-    """The labels of a swarm's services, joined with what its hosts have staged.
+    """The unfinished restores of a swarm, as the labels of its services and the staged data of its hosts show them.
 
     Args:
         staged: By host. One that has not answered is left out.
@@ -120,7 +120,7 @@ class UnfinishedRestores:
         return {LocalData(data.kind, data.source) for data in staged if data.network and data.progress == "moving"}
 
     def to_revert(self) -> list[tuple[str, StagedData]]:
-        """Return the half restored data, with the ID of its node. It gets its previous content back, unless it was overwritten."""
+        """Return the half restored data that a cancellation puts back, unless it was overwritten, each with the ID of its node."""
         mixed: set[tuple[str, StagedData]] = set()
         for restore in self._restores.values():
             if restore.is_mixed:

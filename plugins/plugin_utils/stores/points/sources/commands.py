@@ -74,7 +74,7 @@ def needs_service_environment(point: Point) -> bool:
 
 
 def restore_command(play: Play, point: Point, name: str, environment: t.Mapping[str, str] | None) -> Command:
-    """Return the restore command, in order of precedence from the inventory, the manifest or the recipe.
+    """Return the command that restores a service's dump, in order of precedence from the inventory, the manifest or the recipe.
 
     `environment` has the variables of the service that will run on the data; None if its spec is not at hand.
     """
@@ -117,7 +117,7 @@ def scratch_environment(play: Play, point: Point, name: str, dump_target: str) -
 
 
 def check_command(play: Play, point: Point, name: str, environment: t.Mapping[str, str] | None) -> Command | None:
-    """Return the check command, in order of precedence from the inventory, the manifest, the inventory's recipe or the recorded recipe."""
+    """Return the command that checks a service's restored data: from the inventory, else the manifest, else the recipe of either."""
     service = point.services[name]
     given = overrides_of(play.shared.swarm_data_services, name)
     variables = _without_templates(environment or {})

@@ -51,7 +51,7 @@ class _ExcludeEntry(t.NamedTuple):
 
 
 class Exclusion:
-    """The patterns of one swarm.
+    """The exclude patterns for the copies of one swarm.
 
     Attributes:
         notes: The patterns that are not applied.
@@ -75,7 +75,7 @@ class Exclusion:
                 self.notes.append(f"{entry.text} in {_VARIABLE} names no volume, and no path inside a bind mount")
 
     def patterns(self, item: DataItem, parts: t.Sequence[DataItem], containers: t.Collection[str]) -> list[str]:
-        """Return the patterns for a copy of the files of an item.
+        """Return the exclude patterns to apply when the files of a volume or path are copied.
 
         Args:
             parts: The items whose files that copy stands for, including the item itself.
@@ -121,7 +121,7 @@ class Exclusion:
         return found
 
     def _of_mount(self, use: Use, directory: str) -> list[Pattern]:
-        """Return the patterns of a service for one of its mounts, which shows this directory of the copy."""
+        """Return a service's exclude patterns for one mount, translated to the `directory` of the copy that it mounts."""
         own = (translated for pattern in self._of_service(use.service) for translated in _in_mount(pattern, use.target))
         return [pattern.under(directory) for pattern in own]
 

@@ -32,7 +32,7 @@ _RECENT = 3600
 
 @dataclasses.dataclass
 class BackupGroup:
-    """Data of one node that is copied at one moment."""
+    """Volumes and paths of one node that are copied together, by one method."""
 
     method: str
     data: list[LocalData]
@@ -43,7 +43,7 @@ class BackupGroup:
 
 
 class NodeGroups:
-    """The groups of one node. Each wanted item is in exactly one.
+    """Divides the wanted data of one node into backup groups. Each wanted item is in exactly one.
 
     Attributes:
         notes: Where they deviate from the settings.
@@ -168,7 +168,7 @@ class NodeGroups:
         )
 
     def _parts(self, item: DataItem) -> list[DataItem]:
-        """Return the items that are restored from the copy of this item."""
+        """Return the volumes and paths that are restored from this item's copy, including the item itself."""
         if item.remote:
             return [part for part in self._network[item.data].items if f"{part.remote}/".startswith(f"{item.remote}/")]
         uncopied = [part for part in self._paths.below(item.path) if part.data not in self._wanted]

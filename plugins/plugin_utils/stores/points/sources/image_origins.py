@@ -73,7 +73,7 @@ class SwarmImages:
 
     @functools.cached_property
     def _publishers(self) -> dict[str, str]:
-        """The name of the service that publishes each TCP port."""
+        """Map each published TCP port to the name of its service."""
         found = {}
         for name, service in self._swarm.services.items():
             for port in (service.spec.get("EndpointSpec") or {}).get("Ports") or ():
@@ -83,7 +83,7 @@ class SwarmImages:
 
     @functools.cached_property
     def _presumed_registry(self) -> str:
-        """The service whose image is named like a registry. One on the host's network publishes no port that shows it."""
+        """The first service whose image is named like a registry. A registry on the host's network publishes no port that would show it."""
         for name, service in self._swarm.services.items():
             if ImageReference.parse(service.facts.image).name.endswith("registry"):
                 return name

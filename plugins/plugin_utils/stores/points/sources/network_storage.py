@@ -28,7 +28,7 @@ class Writer(t.NamedTuple):
 
 
 class NetworkStorage:
-    """One directory of a file server.
+    """One directory of a file server, with the volumes and paths that lead to it.
 
     Attributes:
         names: The volumes and paths through which each node reaches any of it, by node ID.
@@ -52,7 +52,7 @@ class NetworkStorage:
 
     @property
     def containers(self) -> list[Writer]:
-        """The standalone containers that can write to it."""
+        """The standalone containers that can write to this storage."""
         found = []
         for node_id, facts in self._swarm.facts.items():
             for writer in facts.writers:
@@ -90,7 +90,7 @@ def _names_leading_to(remote: str, node_remotes: t.Mapping[str, str]) -> list[Lo
 
 
 def readers(named: t.Iterable[DataItem]) -> dict[LocalData, list[DataItem]]:
-    """Choose the item that is read for each name, and for each remote if a name has several.
+    """Choose the node that reads each network volume or path for the backup; one for each remote if a name has several.
 
     A node keeps the options with which it first created a volume. So an unused one counts only if none is in use.
     """

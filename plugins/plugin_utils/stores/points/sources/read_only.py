@@ -19,7 +19,7 @@ NAME_IT = "Name it in swarm_data_select, beside the default entry all, to back i
 
 
 class ReadOnlyMounts:
-    """The read-only bind mounts of a swarm, beside the `wanted` items that get ordinary copies."""
+    """Decides which read-only bind mounts get an optional copy, beside the `wanted` items that get ordinary copies."""
 
     def __init__(self, swarm: SwarmData, wanted: t.Iterable[DataItem]) -> None:
         self._swarm = swarm

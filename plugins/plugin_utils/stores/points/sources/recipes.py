@@ -66,7 +66,7 @@ RECIPES = {
 
 @functools.cache
 def assemble(*names: str) -> str:
-    """Join the common part and these files into one script, without their comments and empty lines."""
+    """Join common.sh and the named recipe scripts into one script, without their comments and empty lines."""
     lines = []
     for name in ("common", *names):
         lines += (_SCRIPTS / f"{name}.sh").read_text(encoding="utf-8").splitlines()

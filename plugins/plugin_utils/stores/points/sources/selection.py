@@ -125,7 +125,7 @@ class DataSelection:
         return chosen if may_be_shared and item not in chosen else []
 
     def _is_in_scope(self, item: DataItem) -> bool:
-        """Whether an item is covered by a broader selection, such as its service."""
+        """Whether a volume or path is selected indirectly, by its service or by `all`."""
         owners = {use.service for use in item.uses} or {name.partition(".")[0] for name in item.containers}
         services = [name for name in owners if name in self.settings]
         if item.uses or (item.obstacle == ANONYMOUS and services):
@@ -224,7 +224,7 @@ class DataSelection:
 
     @property
     def searches(self) -> dict[str, list[str]]:
-        """By host, the selected paths to look for because no task or earlier backup shows where they are."""
+        """The selected paths that each host must look for, because no task or earlier backup shows where they are."""
         paths: dict[str, set[str]] = collections.defaultdict(set)
         for node_id in self.swarm.facts if self.swarm.host_paths else ():
             paths[self.swarm.hosts[node_id]].update(self.swarm.host_paths)

@@ -40,7 +40,7 @@ class Service:
 
     @functools.cached_property
     def names(self) -> list[ObjectName]:
-        """The selectors that match this service."""
+        """The names by which a selector can match this service."""
         return names_of("services", self.name, self.facts.stack)
 
     @property
@@ -49,7 +49,7 @@ class Service:
 
     @property
     def is_working(self) -> bool:
-        """Whether it works. That includes a service that lacks only some of its tasks, and a job between two runs."""
+        """Whether the service works, even if it lacks some of its tasks, or is a job between two runs."""
         facts = self.facts
         running = sum(bool(replica.task) for replica in facts.replicas)
         if facts.has_just_crashed and running < 2:
@@ -58,16 +58,16 @@ class Service:
 
     @property
     def has_run(self) -> bool:
-        """Whether Swarm remembers a task of it that has started. It forgets them when the service is scaled to 0."""
+        """Whether Swarm remembers a started task of the service. It forgets them when the service is scaled to 0."""
         return any(replica.node_id for replica in self.facts.replicas)
 
     @functools.cached_property
     def mounts(self) -> list[Json]:
-        """Its named volumes and bind mounts."""
+        """The service's mounts of named volumes and host paths."""
         return [mount for mount in storage.mounts_of(self.spec) if mount.get("Type") in _KINDS and mount.get("Source")]
 
     def values(self, node: Node, slot: int | None) -> dict[str, str]:
-        """Return the values of the templates in its mounts on a node. The slot of a global task is its node's ID."""
+        """Return the template values for the service's mounts on a node. The slot of a global task is its node's ID."""
         known = {"Service.Name": self.name, "Service.ID": self.facts.id, "Node.ID": node.id}
         known["Node.Hostname"] = node.hostname
         if self.is_global or slot is not None:
@@ -90,7 +90,7 @@ class Service:
         return LocalData(_KINDS[mount["Type"]], posixpath.normpath(source))
 
     def mount_names(self, mount: Json, data: LocalData, node: Node, slot: int | None) -> bool:
-        """Whether a mount of a slot, or of any slot, names this data."""
+        """Whether a mount refers to this volume or path on a node, in the given slot or, without one, in any slot."""
         named = self.data_of(mount, node, slot)
         if named.kind != data.kind or "{{" not in named.source:
             return named == data
@@ -139,7 +139,7 @@ class MountIndex:
         return [(service, mount) for service, mount in candidates if service.mount_names(mount, data, node, None)]
 
     def uses_of(self, data: LocalData, node: Node) -> t.Iterator[tuple[Service, Json, Use]]:
-        """Yield the mounts of naming(), each with the slots that use the data on that node."""
+        """Yield the mounts that name the data on a node, each with its service and the slots that use it there."""
         for service, mount in self.naming(data, node):
             slots = [slot for slot in service.slots_on(node.id) if service.mount_names(mount, data, node, slot)]
             yield service, mount, service.use_of(mount, slots)

@@ -32,7 +32,7 @@ class Selector:
 
     @classmethod
     def parse(cls, values: t.Iterable[t.Any], variable: str) -> list[Selector]:
-        """Parse a list of selectors. Raises Refused."""
+        """Parse the entries of a variable such as swarm_data_select into selectors. Raises Refused."""
         found: list[Selector] = []
         for text in map(str, parse_list(list(values))):
             if text.startswith("/"):
@@ -55,7 +55,7 @@ class Selector:
         return self.is_all or (self.name is not None and any(map(self.name.selects, names)))
 
     def names_data(self, data: LocalData) -> bool:
-        """Whether it names a volume or a path itself, and not by way of a service."""
+        """Whether this selector names a volume or a path itself, and not by way of a service."""
         if data.kind == "volume":
             return self.name is not None and self.name.selects(ObjectName("volume", data.source))
         return self.text.startswith("/") and is_named(data.source, [self.text])
@@ -81,7 +81,7 @@ class ServiceSettings:
 
     @classmethod
     def of(cls, name: str, label: str | None, given: Json, services: Json | None = None) -> ServiceSettings:
-        """Parse the label quorate.swarm.backup, and the settings by name. An entry in `services` overrides them."""
+        """Parse a service's backup settings from its labels. Its entry in `services` (swarm_data_services) overrides them."""
         given = {**given, **overrides_of(services or {}, name)}
         recipe = str(given.get("recipe") or "").strip().lower()
         if label is None:

@@ -68,7 +68,7 @@ class DataItem:
 
 
 class SwarmData:
-    """A swarm as swarm_info describes it with gather=nodes,identity,workloads,data on all its hosts.
+    """The nodes, services and data of a swarm, from swarm_info with gather=nodes,identity,workloads,data on all its hosts.
 
     Attributes:
         hosts: The inventory host of each node that has one, by node ID.
@@ -135,7 +135,7 @@ class SwarmData:
 
     @functools.cached_property
     def host_paths(self) -> list[str]:
-        """The named paths that are looked for on every node. Any other stands for the bind mounts at or below it."""
+        """The paths in swarm_data_select that are looked for on every node. Any other stands for the bind mounts at or below it."""
         paths = (
             path for path, selector in self.named_paths.items() if selector.is_whole or not self.has_mount_in(path)
         )
@@ -195,7 +195,7 @@ class SwarmData:
 
     @functools.cached_property
     def mounted(self) -> dict[str, dict[LocalData, Json]]:
-        """What the tasks on each node mount, by node ID, each with one of its mounts."""
+        """The volumes and paths that the tasks on each node mount, by node ID, each with one of its mounts."""
         found: dict[str, dict[LocalData, Json]] = collections.defaultdict(dict)
         for service in self.services.values():
             for replica in service.facts.replicas:

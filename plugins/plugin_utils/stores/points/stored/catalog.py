@@ -106,10 +106,10 @@ class RepositoryListing:
 
 
 class Catalog:
-    """The recovery points of a repository. Every method raises SwarmError."""
+    """Reads and writes the recovery points of a repository. Every method raises SwarmError."""
 
     def __init__(self, repository: Repository, *, needs_all_points: bool = False) -> None:
-        """Require restic. `needs_all_points` makes an unreadable snapshot an error, for choosing the newest point."""
+        """Set up the catalog, which requires restic. `needs_all_points` makes an unreadable snapshot an error, for finding the newest."""
         require_restic(where="the controller")
         self.repository = repository
         self._needs_all_points = needs_all_points
@@ -165,7 +165,7 @@ class Catalog:
         return f"{moved}. The old password and an earlier copy of the repository can still decrypt its backups"
 
     def open_stores(self, stores: t.Collection[str]) -> dict[str, SwarmError]:
-        """Make stores ready for uploads. Returns why some are not, by their name. The points must have been listed."""
+        """Create or unlock stores for uploads. Returns the errors by store name. The points must have been listed."""
         of_points = self.last_listing or []
         if {VOLUMES, *recorded_stores(of_points)}.issuperset(stores):
             return open_stores(self.repository, stores, of_points)
@@ -177,7 +177,7 @@ class Catalog:
     def open_host_stores(
         self, cluster_id: str, hosts: t.Iterable[str], labels: t.Collection[str] = (), *, check_mode: bool = False
     ) -> tuple[dict[str, str], dict[str, SwarmError]]:
-        """Return the store of each host, and the problems as open_stores() does. One that has vanished is succeeded by a new one."""
+        """Open the store of each host for uploads. Returns the stores by host, and the errors by store. A vanished one gets a successor."""
         existing = recorded_stores(self.last_listing or ())
         stores = {host: store_for(cluster_id, host, existing, labels) for host in hosts}
         problems = {} if check_mode else self.open_stores(stores.values())
@@ -190,7 +190,7 @@ class Catalog:
 
     @property
     def stores(self) -> list[str]:
-        """The stores at the last listing."""
+        """The names of the repository's stores, as of the last listing."""
         return all_stores(self.repository, self.last_listing)
 
     def _open_or_create(self, *, check_mode: bool, known: t.Container[str]) -> bool:
@@ -280,7 +280,7 @@ class Catalog:
         return point
 
     def _amendments(self, listed: ListedPoint) -> list[dict[str, t.Any]]:
-        """Return the amendments of a point in the last listing, newest first."""
+        """Return the snapshots that amend a point's review, newest first, as of the last listing."""
         found = with_tags(self.last_listing or (), _AMENDMENT_TAG, *tags_of(listed.cluster_id, listed.id))
         return sorted(found, key=serial_of, reverse=True)
 
@@ -295,7 +295,7 @@ class Catalog:
         self._manifests[listed.snapshot] = point
 
     def preview(self, point: Point) -> ListedPoint:
-        """Cache a point that is about to be written, so that read() returns it."""
+        """Make a point readable with read() before it is written, and return its entry for a listing."""
         self._manifests[point.id] = point
         return ListedPoint(
             point.id, point.cluster_id, point.is_complete, point.id, contents=digest_of(contents_of(point))
@@ -438,7 +438,7 @@ def _back_up(restic: ResticProgram, point: Point, tags: t.Iterable[str], staging
 
 
 def with_full_ids(point: Point, listed: t.Mapping[str, t.Sequence[str]]) -> Point:
-    """Replace the IDs that the nodes reported by those that their own stores list. What these lack becomes a failure. Pure."""
+    """Replace the short snapshot IDs in a point by the full ones that its stores list. An unlisted snapshot becomes a failure. Pure."""
     full = {}
     for store, reported in point.snapshots_by_store.items():
         by_start = collections.defaultdict(list)

@@ -52,7 +52,7 @@ class RepositoryDamage:
         return self._misleads_index or bool(self and not self.snapshots)
 
     def by_point(self, cluster_id: str) -> dict[str, set[str]]:
-        """Return the damaged snapshots of one swarm."""
+        """Return the IDs of a swarm's damaged snapshots, by recovery point."""
         found = collections.defaultdict(set)
         for snapshot in self.snapshots:
             if snapshot.cluster_id == cluster_id:

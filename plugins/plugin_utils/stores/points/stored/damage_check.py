@@ -35,10 +35,10 @@ _SEARCH_TIMEOUT = 600
 
 
 class DamageCheck:
-    """Checks one repository, for all swarms in it."""
+    """Checks one repository for damage, for all swarms in it, and records the result."""
 
     def __init__(self, repository: Repository, listing: list[dict[str, t.Any]] | None = None) -> None:
-        """Use `listing` as the snapshots of `points`, if the caller has just listed them."""
+        """Set up the check. `listing` has the snapshots of `points`, if the caller has just listed them."""
         self._repository = repository
         self._listing = listing
         self._points = repository.restic(POINTS).with_timeout(OPEN_TIMEOUT)
@@ -52,7 +52,7 @@ class DamageCheck:
         return sorted(with_tags(self._of_points, *_TAGS.split(",")), key=serial_of)
 
     def recorded(self) -> RepositoryDamage:
-        """Read the findings of the last check. An unreadable record is ignored."""
+        """Return the damage that the last check has recorded. An unreadable record is ignored."""
         try:
             return self.read_record()
         except SwarmError:
@@ -73,12 +73,12 @@ class DamageCheck:
         return RepositoryDamage()
 
     def recheck(self) -> None:
-        """Bring the record up to date if it has any damage. Raises SwarmError."""
+        """Check the repository again if damage is recorded, and update the record. Raises SwarmError."""
         if self.recorded():
             self.check()
 
     def check(self, read_errors: str = "") -> RepositoryDamage:
-        """Check the structure, and record the result. Raises SwarmError if restic fails for another reason.
+        """Check the structure of all stores, and record and return their damage. Raises SwarmError if restic fails for another reason.
 
         `read_errors` is what a check that read the packs has printed. Those that it names are read again.
         """

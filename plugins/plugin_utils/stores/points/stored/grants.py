@@ -36,7 +36,7 @@ def own_store(repository: Repository, cluster_id: str, host: str) -> str:
 
 
 def upload_grant(repository: Repository, host: str, store: str, tags: t.Sequence[str]) -> Grant:
-    """Return the grant for a backup, into the given store or else into that of the swarm in the tags. Raises SwarmError."""
+    """Return write access to a host's store for a backup: the given store, or else that for the tagged swarm. Raises SwarmError."""
     repository.require_password()
     store = store or own_store(repository, tag_value({"tags": tags}, "swarm"), host)
     if not is_host_store(store) or not stores_of(host, [store]):
@@ -53,7 +53,7 @@ def needed_snapshots(options: Json) -> set[str]:
 
 
 def undo_options(repository: Repository, host: str, options: Json) -> tuple[set[str], Json]:
-    """Find what an undo may need from the earlier stores of a host, among them the one that all hosts had.
+    """Find the snapshots that an undo may need in a host's earlier stores, including the one that all hosts once shared.
 
     Returns the IDs of those snapshots, and the further options of the module. Raises SwarmError.
     """
@@ -96,7 +96,7 @@ def download_grant(
 
 
 def _lend(repository: Repository, files: RepositoryFiles, stores: t.Sequence[str], ids: set[str], loan: Loan) -> None:
-    """Add snapshots to a loan. A store that fails matters only if one of them is in no other."""
+    """Find snapshots in these stores, and add them to a loan. A store's failure matters only if a snapshot is in no other store."""
 
     def look_in(store: str) -> tuple[LendingStore, t.Iterable[str]] | OSError | Refused | None:
         try:
@@ -119,7 +119,7 @@ def _lend(repository: Repository, files: RepositoryFiles, stores: t.Sequence[str
 
 
 def _matches(ids: t.Iterable[str], listed: t.Collection[str]) -> dict[str, str]:
-    """Return the full ID of each listed snapshot, by the given one. restic prints only eight digits of an ID."""
+    """Map abbreviated snapshot IDs to the full IDs in a listing. restic prints only eight digits of an ID."""
     by_start = {name[:8]: name for name in listed}
     found = {given: given if given in listed else by_start.get(given[:8], "") for given in ids}
     return {given: name for given, name in found.items() if name and name.startswith(given)}

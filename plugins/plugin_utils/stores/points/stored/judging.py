@@ -24,7 +24,7 @@ from .verification_store import VerificationStore
 
 
 def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgement:
-    """Read the quality records of one swarm.
+    """Read which copies of one swarm are suspect or damaged, from its review and the damage record.
 
     `listed` has all its points, newest first. Unreadable records are skipped, so that they cannot block a restore.
     """
@@ -39,7 +39,7 @@ def read_judgement(catalog: Catalog, listed: t.Sequence[ListedPoint]) -> Judgeme
 def read_review(
     catalog: Catalog, listed: t.Sequence[ListedPoint], manifests: t.Iterable[Point] | None = None
 ) -> Review:
-    """Read the review of these points with their verifications. It holds in every repository that has them.
+    """Read the review of these points, with their verification results added. It holds in every repository that has the points.
 
     A caller that must not skip an unreadable point passes its own reader of their `manifests`.
     """
@@ -62,7 +62,7 @@ def read_stored_review(catalog: Catalog, listed: t.Iterable[ListedPoint]) -> Rev
 
 
 def _note(subject: str, error: SwarmError, unread: list[str]) -> None:
-    """Add a record to `unread`, unless it is proven to be damaged. It may say that some copy must be kept."""
+    """Note in `unread` that a record cannot be read, unless it is proven damaged. The record may say that a copy must be kept."""
     if not is_unreadable_for_good(error):
         unread.append(say.text(t"{subject} cannot be read: {error}"))
 

@@ -38,13 +38,13 @@ class Losses:
         return bool(self.missing_packs or self.corrupt_packs or self.content)
 
     def explain(self, error: ResticFailed) -> bool:
-        """Whether a read has failed on one of these losses."""
+        """Whether one of these losses is the cause of a failed read."""
         named = _short_ids(ID.findall(error.messages))
         return not named.isdisjoint(_short_ids([*self.missing_packs, *self.corrupt_packs, *self.content]))
 
 
 def find_losses(restic: ResticProgram, read_errors: str = "", known_corrupt: t.Collection[str] = ()) -> Losses:
-    """Check the structure of a repository. Raises SwarmError if that fails without proving a loss.
+    """Run restic check on a repository, and return the losses that it proves. Raises SwarmError if that fails without proving a loss.
 
     Args:
         read_errors: What a check that read the packs has printed. If it found wrong hashes, those packs are read again.

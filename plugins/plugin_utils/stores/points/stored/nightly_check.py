@@ -49,7 +49,7 @@ class PassedCheck:
 
 
 def find_new_losses(repository: Repository, store: str) -> Losses:
-    """Check a store without known damage, like find_losses() but without the snapshots that have passed. Raises SwarmError."""
+    """Look for losses in a store without known damage, skipping the snapshots that an earlier check has passed. Raises SwarmError."""
     # It also has the cache for the view: restic would drop the hidden snapshots from the usual one.
     directory = cache_directory(repository.controller_environment) / (
         repository.swarm_label + store.removeprefix(VOLUMES)

@@ -69,7 +69,7 @@ def store_tags(stores: t.Iterable[str]) -> list[str]:
 
 
 def all_stores(repository: Repository, of_points: Snapshots | None = None) -> list[str]:
-    """Return VOLUMES and the hosts' stores. `of_points` spares a listing of `points`. Raises SwarmError."""
+    """Return the names of all stores: VOLUMES and those of the hosts. `of_points` spares a listing of `points`. Raises SwarmError."""
     if of_points is None and repository.local_path:
         return stores_in_directory(Path(repository.local_path))
     if of_points is None:
@@ -112,7 +112,7 @@ def snapshot_files(part: str, ids: t.Iterable[str]) -> list[str]:
 
 
 def create_shared_store(repository: Repository) -> None:
-    """Create VOLUMES beside `points`. Raises SwarmError."""
+    """Create the shared store VOLUMES beside `points`. Raises SwarmError."""
     with open_files(repository, f"create {VOLUMES} in {repository.label}") as files:
         create_store(files.below(VOLUMES), repository.password_of(VOLUMES))
 

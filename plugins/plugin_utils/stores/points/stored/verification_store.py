@@ -31,7 +31,7 @@ class VerificationStore:
     def __init__(
         self, repository: Repository, listing: list[dict[str, t.Any]] | None = None, timeout: int = OPEN_TIMEOUT
     ) -> None:
-        """Use `listing` as the snapshots of `points`, if the caller has just listed them."""
+        """Set up the store. `listing` has the snapshots of `points`, if the caller has just listed them."""
         self._listing = listing
         self._restic = repository.restic(POINTS).with_timeout(timeout)
 
@@ -56,7 +56,7 @@ class VerificationStore:
         )
 
     def add(self, new: VerificationRecord, directory: Path, points: t.Container[str] | None = None) -> None:
-        """Add results to the record of their swarm, which has these points. `directory` is empty and temporary."""
+        """Add verification results to their swarm's stored record. `points` are those that exist; `directory` is empty and temporary."""
         try:
             record = self.read(new.cluster_id).updated(new.volumes)
         except SwarmError as error:

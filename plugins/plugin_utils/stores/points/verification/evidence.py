@@ -33,7 +33,7 @@ from ..stored.verification_store import VerificationStore
 def choose_each(
     listed: t.Sequence[ListedPoint], wanted: t.Any, cluster_ids: t.Sequence[str]
 ) -> tuple[list[ListedPoint], list[str]]:
-    """Resolve `latest`, an ID or a time for each swarm. Pure. Raises Refused if that gives no point at all.
+    """Choose for each swarm the point that `latest`, an ID or a time means. Pure. Raises Refused if that gives no point at all.
 
     Returns: the points, and a problem for each swarm that has no latest one. An ID or a time need not suit every swarm.
     """
@@ -117,7 +117,7 @@ def readiness_after(
     records: t.Iterable[VerificationRecord],
     others: t.Sequence[Repository],
 ) -> t.Iterator[Readiness]:
-    """Yield the readiness of each swarm after a verification with these results, whether or not they could be recorded."""
+    """Yield each swarm's recovery forecast after a verification with these results, whether or not they could be recorded."""
     results = {entry.cluster_id: entry.volumes for entry in records}
     for cluster_id in cluster_ids:
         try:

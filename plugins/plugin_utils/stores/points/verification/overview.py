@@ -81,7 +81,7 @@ class Overviews:
 
 
 def read_overview(repository: Repository, *, inspect: int, cluster_id: str = "") -> RepositoryOverview:
-    """Read at most `inspect` manifests. An error is returned as a problem."""
+    """Describe all recovery points of a repository, reading at most `inspect` manifests. An error is returned as a problem."""
     problems: list[str] = []
     try:
         catalog = Catalog(repository)
@@ -204,7 +204,7 @@ def _kind(point: ListedPoint) -> tuple[str, str]:
 
 
 def _manifests(catalog: Catalog, listed: t.Sequence[ListedPoint], most: int) -> dict[ListedPoint, Point | SwarmError]:
-    """Read the newest manifest for each _kind(), and then the manifests that add a size or failures to their tags."""
+    """Read at most `most` manifests: the newest of each set of points with equal contents, then those that add a size or failures."""
     newest = {_kind(point): point for point in reversed(listed)}
     wanted = [point for point in listed if newest[_kind(point)] is point]
     wanted += [point for point in listed if point.size is None or not point.is_complete]
@@ -228,7 +228,7 @@ def _content(point: Point) -> list[str]:
 def _judge(
     listed: ListedPoint, manifest: Point | SwarmError | None, data: DataSnapshots | None, damaged: t.Collection[str]
 ) -> tuple[State, str]:
-    """Return the state of a point, and why it is not complete."""
+    """Return whether a point is complete, incomplete, damaged or unchecked, and the reason."""
     if isinstance(manifest, SwarmError):
         return "damaged" if isinstance(manifest, BadArchive) or shows_damage(manifest) else "unchecked", str(manifest)
     missing = _missing(listed, manifest, data) if data else ""

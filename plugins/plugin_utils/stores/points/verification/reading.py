@@ -72,7 +72,7 @@ def read_next_part(repository: Repository, parts: int, directory: Path, *, check
 
 
 def next_serial(records: t.Iterable[t.Mapping[str, t.Any]], parts: int) -> int:
-    """Return the number of the next part to read.
+    """Return the serial number of the next read, which selects the part of the repository.
 
     Without a record the rotation starts anywhere, so that a repository that is read-only is at least sampled.
     """

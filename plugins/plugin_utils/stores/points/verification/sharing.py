@@ -19,7 +19,7 @@ from ..stored.verification_store import FOREIGN_TIMEOUT, VerificationStore
 
 
 def share(records: t.Iterable[VerificationRecord], others: t.Sequence[Repository]) -> RecordedResults:
-    """Pass results on to the repositories that were not verified. A failure matters only if a copy was rejected."""
+    """Record verification results in the other repositories too. A failure matters only if a copy was rejected."""
     problems = []
     changed = False
     for results in records:

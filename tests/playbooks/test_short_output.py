@@ -67,7 +67,9 @@ def test_a_nightly_backup_fits_on_one_screen(site: Site) -> None:
     assert all(text.count(f"data{number:02}") <= 1 for number in range(16))
     assert "  NODE  DATA       SIZE  METHOD\n  m1    3 volumes  21 B  3 paused\n" in text
     assert [line for line in lines if re.search("kipped|its password|sheet|app00", line)] == []
-    assert "  15 of 17 services would return" in text and "WARNING: fresh will not return" in text
+    assert (
+        "  If all hosts were lost, 15 of 17 services would return" in text and "WARNING: fresh will not return" in text
+    )
     assert "] Finished.\nThe swarm was backed up as the complete recovery point " in text
     assert lines[-1].endswith(" quorate.swarm.list_backups")
 

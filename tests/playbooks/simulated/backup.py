@@ -117,7 +117,9 @@ def _inspect(call: Call, path: str) -> ArchiveInfo:
         if by_hand and not deep:
             raise Failed("Could not read the archive: it has no manifest.", "bad_archive")
     except Failed as error:
-        return ArchiveInfo(path, size, good=False, problem=str(error), error=error.answer["error"], manifest=manifest)
+        return ArchiveInfo(
+            path, size, good=False, problem=error.answer["msg"], error=error.answer["error"], manifest=manifest
+        )
     manifest = Manifest.from_json(content["manifest"])
     specs = _specs(content["swarm"]) if deep and call.options["read_specs"] else None
     return ArchiveInfo(path, size, good=True, problem=None, error=None, manifest=manifest, specs=specs)

@@ -18,21 +18,24 @@ class Severity(enum.Enum):
 
 
 class Kind(enum.Enum):
-    """What a message or one of its values is. The function of the same name in say.py explains each."""
+    """What a message or one of its values is. The function of the same name in say.py explains each.
 
-    TEXT = enum.auto()
-    REASON = enum.auto()  #: the cause and the remedy of a SwarmError
-    QUOTED = enum.auto()
-    LITERAL = enum.auto()
-    COMMAND = enum.auto()
-    PLAYBOOK = enum.auto()
-    AD_HOC = enum.auto()
-    OPTION = enum.auto()
-    SWITCH = enum.auto()
-    NODE = enum.auto()
-    SWARM = enum.auto()
-    SWARM_LABEL = enum.auto()
-    KEY = enum.auto()
+    Recovery points store these numbers, so none may change.
+    """
+
+    TEXT = 1
+    REASON = 2  #: the cause and the remedy of a SwarmError
+    QUOTED = 3
+    LITERAL = 4
+    COMMAND = 5
+    PLAYBOOK = 6
+    AD_HOC = 7
+    OPTION = 8
+    SWITCH = 9
+    NODE = 10
+    SWARM = 11
+    SWARM_LABEL = 12
+    KEY = 13
 
 
 class Message(str):

@@ -142,7 +142,7 @@ def manifests(play: Play) -> ManifestsPlan:
     for point in _opened_points(play):
         manifest = point.manifest()
         fingerprints = [reminder.fingerprint for reminder in reminders_of(play, point)]
-        decided.steps[point.manager] = dataclasses.replace(manifest, reminders=fingerprints)
+        decided.steps[point.manager] = dataclasses.replace(manifest, reminders=fingerprints).with_outlines()
         if sheet := sheet_facts(play, point):
             decided.sheets[point.manager] = sheet
     return decided
@@ -166,12 +166,10 @@ add_application_check(PLANNER, expected_applications, required=["__backup_data_i
         "__swarm_applications",
         "__swarm_now_running",
     ],
-    optional=["__backup_data_manifests"],
     compared=["repository"],
 )
 def report(play: Play) -> BackupDataReport:
     """Report the recovery point of each swarm. Anything that is selected and not in it fails the run."""
     planned = play.required("plan", BackupDataPlan)
     points, problems = _new_points(play, planned.run, planned.decided_at)
-    built = play.outcome("manifests", ManifestsPlan).value if play.has_result("manifests") else None
-    return report_run(play, points, problems, built.steps if built else {})
+    return report_run(play, points, problems)

@@ -62,10 +62,8 @@ class BackupDataStats:
     copies: list[CopyStats]
 
 
-def report_run(
-    play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str, str], manifests: t.Mapping[str, Point]
-) -> BackupDataReport:
-    """Report the new points, and the problem of each swarm that has none, by cluster ID. `manifests` are by manager."""
+def report_run(play: Play, points: t.Sequence[NewPoint], problems: t.Mapping[str, str]) -> BackupDataReport:
+    """Report the new points, and the problem of each swarm that has none, by cluster ID."""
     checked = play.outcome("applications", ApplicationsPlan).value or ApplicationsPlan()
     unmatched = unmatched_entries(points)
     summary = BackupDataReport(next_step=LIST_BACKUPS)
@@ -85,7 +83,7 @@ def report_run(
                     say.warning(t"{say.swarm(point.cluster_id)} selects no data, so only its state is backed up")
                 )
             earlier_failures = len(summary.failures)
-            stats.append(_report_point(play, point, manifests.get(point.manager), summary))
+            stats.append(_report_point(play, point, summary))
             copied = play.outcome("copied", CopiedPoints, point.manager)
             copies += report_copies(point.cluster_id, copied, summary, check=play.check)
             report_reminders(play, point, summary)
@@ -141,7 +139,7 @@ def _metrics(
         yield point_metrics(stored.point, swarm.size, swarm.paused)
 
 
-def _report_point(play: Play, new: NewPoint, manifest: Point | None, summary: Plan) -> PointStats:
+def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
     label = say.swarm_label(new.cluster_id)
     swarm = say.capitalized(say.swarm(new.cluster_id))
     results = new.results.values()
@@ -151,8 +149,6 @@ def _report_point(play: Play, new: NewPoint, manifest: Point | None, summary: Pl
         return _report_no_point(play, new.cluster_id, cause + ".", summary)
     stored = outcome.value
     point = stored.point
-    # The manifest has reached the repository through a template, which drops the values of its messages.
-    typed = {line: line for line in (*manifest.failures, *manifest.skipped)} if manifest else {}
     size = point.size
     paused = max((result.paused for result in results), default=0.0)
     if not play.check:
@@ -195,12 +191,12 @@ def _report_point(play: Play, new: NewPoint, manifest: Point | None, summary: Pl
     elif stored.retention_problem:
         summary.failures.append(say.text(t"{label}the recovery point is stored, but: {stored.retention_problem}"))
     verdict = "would be INCOMPLETE" if play.check else f"{point.id} is INCOMPLETE"
-    for failure in point.failures:
-        summary.failures.append(say.text(t"{label}the recovery point {verdict}. {typed.get(failure, failure)}"))
+    for failure in point.printed_failures:
+        summary.failures.append(say.text(t"{label}the recovery point {verdict}. {failure}"))
     if stored.readiness:
         report_readiness(play, stored.readiness, summary, is_required=new.shared.swarm_require_readiness)
     # Check mode has no readiness, which otherwise names what matters among these.
-    skipped = ["Skipped " + typed.get(line, line) for line in point.skipped]
+    skipped = ["Skipped " + line for line in point.printed_skipped]
     summary.lines += skipped if play.check else map(detail, skipped)
     identifier = "" if play.check else point.id
     suspect = sum(bool(copy.suspect) for copy in point.copies)

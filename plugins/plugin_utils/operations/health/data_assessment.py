@@ -79,7 +79,7 @@ def _of_repository(backups: SwarmBackups, now: float) -> DataHealth:
     return DataHealth(
         volumes=[],
         newest_point=next((point.id for point in backups.points), ""),
-        newest_failures=next((list(point.printed_failures) for point in backups.points), []),
+        newest_failures=next((point.printed_failures for point in backups.points), []),
         complete_point=next((point.id for point in backups.points if point.is_complete), ""),
         problem=backups.problem,
         record_problem=backups.record_problem,

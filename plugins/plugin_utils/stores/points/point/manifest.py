@@ -17,6 +17,8 @@ from .....module_utils import say
 from .....module_utils.data.files.routes import Waypoint
 from .....module_utils.engine.services.storage import LocalData, bound_path
 from .....module_utils.errors import BadArchive
+from .....module_utils.message import Message
+from .....module_utils.message_json import OUTLINES, pack, unpack
 from .....module_utils.moment import moment
 from .....module_utils.parsing.image_reference import ImageReference
 from .....module_utils.parsing.json_documents import REPLY_SIZE, BadJson, parse_json
@@ -33,8 +35,8 @@ SHARED_STORE = "volumes"
 #: Begins the lineage of an optional copy, so that retention knows it without reading a manifest.
 OPTIONAL_LINEAGE = "optional-"
 ANY_NODE = "*"
-#: The name of a playbook and its options in a stored sentence.
-_STORED_COMMAND = re.compile(re.escape(say.playbook("")) + r"(\w+)((?: -e (?:'[^']*'|\S*[^\s.,;]))*)")
+#: The name of a playbook and its options in a sentence that was stored without outlines, after those of its run.
+_STORED_COMMAND = re.compile(r"ansible-playbook (?:\S+ )*?quorate\.swarm\.(\w+)((?: -e (?:'[^']*'|\S*[^\s.,;]))*)")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -426,6 +428,8 @@ class Point:
     needs: Needs | None = None  #: None before release 1.3.0
     #: The started standalone containers, by node ID; empty before release 1.3.0.
     standalone: dict[str, list[StandaloneContainer]] = dataclasses.field(default_factory=dict)
+    #: The typed values in `failures` and `skipped`, as message_json.py writes them; empty before release 2.0.0.
+    outlines: dict[str, str] = dataclasses.field(default_factory=dict)
 
     @classmethod
     def parse(cls, text: bytes, name: str) -> Point:
@@ -447,14 +451,26 @@ class Point:
     def is_complete(self) -> bool:
         return not self.failures
 
+    def with_outlines(self) -> Point:
+        """Return the point as it is stored: with plain sentences, which no run completes, and their outlines."""
+        packed = pack({"failures": self.failures, "skipped": self.skipped})
+        return dataclasses.replace(
+            self, failures=packed["failures"], skipped=packed["skipped"], outlines=packed.get(OUTLINES, {})
+        )
+
     @property
-    def printed_failures(self) -> t.Iterator[str]:
-        """The stored failure messages, with this run's options added to the commands in them."""
-        for failure in self.failures:
-            for found in reversed(list(_STORED_COMMAND.finditer(failure))):
-                command = say.command(t"{say.playbook(found[1])}{say.literal(found[2])}")
-                failure = failure[: found.start()] + command + failure[found.end() :]
-            yield failure
+    def printed_failures(self) -> list[str]:
+        """The stored failures as messages, so that a run names their nodes and completes their commands."""
+        return self._messages("failures", _with_typed_commands)
+
+    @property
+    def printed_skipped(self) -> list[str]:
+        """The stored sentences on skipped data as messages."""
+        return self._messages("skipped", with_typed_node)
+
+    def _messages(self, field: str, without_outline: t.Callable[[str], str]) -> list[str]:
+        lines = unpack({field: getattr(self, field), OUTLINES: self.outlines})[field]
+        return [line if isinstance(line, Message) else without_outline(line) for line in lines]
 
     @property
     def snapshots(self) -> set[str]:
@@ -588,6 +604,14 @@ def skipped_subject(line: str) -> str:
     """Return the beginning `DATA on HOSTNAME` of an entry of Point.skipped."""
     data, on, rest = line.partition(" on ")
     return data + on + rest.partition(" ")[0].rstrip(":")
+
+
+def _with_typed_commands(failure: str) -> str:
+    """Mark the playbook commands in an entry of Point.failures."""
+    for found in reversed(list(_STORED_COMMAND.finditer(failure))):
+        command = say.command(t"{say.playbook(found[1])}{say.literal(found[2])}")
+        failure = failure[: found.start()] + command + failure[found.end() :]
+    return failure
 
 
 def with_typed_node(line: str) -> str:

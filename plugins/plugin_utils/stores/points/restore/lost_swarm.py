@@ -25,7 +25,7 @@ from ..choice.moved_data import DataMovedSinceBackup
 from ..choice.succession import Succession
 from ..choice.target import RestoreTarget
 from ..point import version1
-from ..point.manifest import Copy, Point, SavedImage, with_typed_node
+from ..point.manifest import Copy, Point, SavedImage
 from ..point.path_index import PathIndex
 from ..results import ChosenPoint
 from . import restoring
@@ -126,7 +126,7 @@ class DataPlan:
         plan.kept_offers = kept_copy_offers(play, chosen, restored)
         plan.lines = [
             *point_lines(play, chosen, restored, has_title=True),
-            *("Not in the recovery point: " + with_typed_node(line) for line in point.skipped),
+            *("Not in the recovery point: " + line for line in point.printed_skipped),
             *map(detail, _declaration_lines(point)),
             *succession.left_out(point, copies),
             *choice.lines,

@@ -12,9 +12,12 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils import say
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.names import Names
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.layout import wrap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.succession import Succession
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point import manifest
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.contents import contents_of, digest_of
@@ -90,13 +93,44 @@ def test_a_snapshot_that_the_repository_does_not_list_once_makes_a_point_incompl
     assert found.failures == [f"The repository does not list the snapshot of volume {name} of w1." for name in "bc"]
 
 
-def test_the_commands_in_a_stored_failure_get_the_inventory_of_this_run():
-    text = "Run: {0}restore_data -e restore_data=volume/a.b. Or: {0}health. Or: ansible-playbook -i old quorate.swarm.health"
-    point = dataclasses.replace(point_of(), failures=[text.format("ansible-playbook quorate.swarm.")])
+def on_screen(failure):
+    """The lines for a failure, in a run with another inventory in which the host w1 has the host name db."""
+    names = Names()
+    names.learn_hosts([("db", "w1")])
     commands = mock.Mock(playbook=lambda name: f"ansible-playbook -i new quorate.swarm.{name}")
-    (failure,) = point.printed_failures
-    assert failure == point.failures[0]
-    assert render(failure, RenderContext(commands=commands)) == text.format("ansible-playbook -i new quorate.swarm.")
+    return wrap(render(failure, RenderContext(commands=commands, names=names)), 1000)
+
+
+@pytest.mark.parametrize("options", ["", "-i '/my site' -u root --vault-password-file /key "])
+def test_the_commands_that_an_earlier_release_has_stored_can_be_pasted(options):
+    start = f"ansible-playbook {options}quorate.swarm."
+    point = dataclasses.replace(
+        point_of(), failures=[f"Run: {start}restore_data -e restore_data=volume/a.b. Or: {start}health."]
+    )
+    assert point.printed_failures == [point.failures[0].replace(options, "")]
+    assert on_screen(point.printed_failures[0]) == [
+        "Run: ansible-playbook -i new quorate.swarm.restore_data -e restore_data=volume/a.b",
+        "    Or: ansible-playbook -i new quorate.swarm.health",
+    ]
+
+
+def test_a_stored_failure_keeps_its_typed_values():
+    recorded = json.loads((Path(__file__).parents[5] / "fixtures/recovery-point-3-outlines.json").read_text())
+    error = say.quoted("see ansible-playbook quorate.swarm.health on db")
+    failure = say.text(
+        "volume db of db on {}: {}. Run: {}.",
+        say.node("db"),
+        error,
+        say.playbook("restore_data", {"restore_data": "db"}),
+    )
+    stored = encode(dataclasses.replace(point_of(), failures=[failure], skipped=[]).with_outlines())
+    assert {name: stored[name] for name in recorded} == recorded
+    assert type(stored["failures"][0]) is str, "the task would store the options of its run"
+    (read,) = manifest.Point.parse(json.dumps({**stored, **recorded}).encode(), "point").printed_failures
+    assert on_screen(read) == [
+        "volume db of db on w1: see ansible-playbook quorate.swarm.health on db. "
+        "Run: ansible-playbook -i new quorate.swarm.restore_data -e restore_data=db"
+    ]
 
 
 @pytest.mark.parametrize(

@@ -33,6 +33,11 @@ def redacted(message: str, values: t.Iterable[str] = ()) -> str:
     return _CREDENTIALS.sub(lambda found: found[found.lastgroup or 0] + _MASK, one_line(message))
 
 
+def end_of(message: str, length: int) -> str:
+    """Return the last characters of a long message, after three dots."""
+    return message if len(message) <= length else "..." + message[-length:]
+
+
 def one_line(message: str) -> str:
     """Replace each line break or tab, with the blanks around it, by one blank. Other blanks stay."""
     return " ".join(filter(None, (piece.strip() for piece in re.split(r"[^\S ]", message))))

@@ -30,6 +30,7 @@ from ..host.files import sha256_of
 from ..host.time_limit import Observer, TimeLimit, Traffic
 from ..parsing.destinations import parse_repository, without_credentials
 from ..parsing.json_documents import REPLY_SIZE, BadJson, LimitedBuffer, parse_json
+from ..redaction import end_of, one_line
 from ..wait import wait_for
 from .lasting_errors import LastingError, denied_file, recurring_error, rejected_access
 from .proof import rejects_index, says_no_repository, suspects_index, unread_locks
@@ -153,7 +154,7 @@ def masked(message: str, environment: t.Mapping[str, str]) -> str:
 
 
 def _on_one_line(message: str) -> str:
-    return " ".join(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, "").split())
+    return one_line(_STACK_FRAME.sub("", message).replace(_ERASE_LINE, ""))
 
 
 def _cause_of(lasting: LastingError, environment: t.Mapping[str, str]) -> str:
@@ -171,7 +172,7 @@ def _timed_out(
         remedy = recurring.remedy
     if status == -signal.SIGKILL:
         remedy += ". restic had to be killed; to remove any lock that it has left, run: " + say.command("restic unlock")
-    cause = say.text("{}: {}", limit.problem, text[-800:]) if text else limit.problem
+    cause = say.text("{}: {}", limit.problem, end_of(text, 800)) if text else limit.problem
     return CopyFailed(f"run restic {verb}", cause, remedy, program="restic", timed_out=True)
 
 
@@ -210,7 +211,7 @@ def failure(
         remedy = "The repository may well exist. Check the storage, its address and the credentials, and run again"
     kind = NoRepository if is_absent else FilesVanished if has_vanished else ResticFailed
     ending = f"it was killed by signal {-status}" if status < 0 else f"it exited with status {status}"
-    cause = say.text("{}: {}", ending, shown[-800:]) if shown else ending
+    cause = say.text("{}: {}", ending, end_of(shown, 800)) if shown else ending
     error = kind(f"run restic {verb}", cause, remedy, program="restic", status=status)
     error.messages = text
     return error

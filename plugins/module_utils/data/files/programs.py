@@ -17,8 +17,9 @@ from ... import say
 from ...errors import CopyFailed
 from ...host.children import ending_with_parent
 from ...host.time_limit import Watchdog
+from ...redaction import end_of, one_line
 
-#: Bytes of a program's messages that an error quotes.
+#: Characters of a program's messages that an error quotes.
 _QUOTED = 600
 #: Bytes of a program's messages that its caller can read.
 _KEPT = 64 << 10
@@ -173,5 +174,5 @@ def run_program(
 
 def with_messages(problem: str, messages: str) -> str:
     """Append the end of a program's messages to a cause, as a quotation."""
-    quoted = " ".join(messages[-_QUOTED:].split())
+    quoted = end_of(one_line(messages), _QUOTED)
     return say.text("{}: {}", problem, say.quoted(quoted)) if quoted else problem

@@ -21,6 +21,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import is_plain, yaml_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import missing_confirmation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.commands import PrintedCommands
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import (
     context_of,
     renders_messages,
@@ -142,6 +143,8 @@ class ActionModule(ActionBase):
             digest.errors = [] if is_handled else [printable(line) for line in result["msg"].splitlines()]
         rendered = Digest.unpacked(digest.packed(of_task))
         DefaultOutput(self._display).show(rendered, verdict_follows=VERDICT_FOLLOWS in task_vars)
+        if result.get("failed") and not is_handled:  # Ansible shows the result, so spare the reader its outlines
+            result["msg"] = str(render(result["msg"], of_task))
         return result
 
     def _play(self, args: Json, phase: PlannerPhase, settings: Settings, attendance: Attendance) -> Play:

@@ -58,6 +58,15 @@ def test_host_names_that_mean_something_else(sites, prepare):
     assert not [line for line in unique if UNIQUE in re.sub(ABOUT_HOST_NAME, "", line)]
 
 
+def test_the_default_callback_uses_the_inventory_names_in_every_phase(site):
+    site.world.hostnames = {host: hostname + UNIQUE for host, hostname in HOSTNAMES.items()}
+    options = CASES["restore_data"](site).options | {"restore_data_confirmed": False}
+    output = site.play("restore_data", **options).output
+    own_lines = [line for line in output.splitlines() if not line.startswith(("fatal:", "[ERROR]"))]
+    assert "volume queue-2" in output and "outlines" not in output
+    assert not [line for line in own_lines if UNIQUE in line]
+
+
 def test_a_service_and_a_volume_that_are_named_like_options_and_a_quoted_error(site):
     site.world.hostnames = HOSTNAMES
     options = swarm_with_data(site)

@@ -40,7 +40,8 @@ class DefaultOutput:
 
     def show(self, digest: Digest, *, verdict_follows: bool) -> None:
         """Print a plan or a report. Its ending is kept for print_verdict(), or else printed at once."""
-        self._screen.learn(digest)
+        for known in (*_kept_digests(), digest):  # an earlier phase may have seen more hosts
+            self._screen.learn(known)
         if digest.full_lines:
             for line in digest.full_lines:
                 self._screen.say(line, verbatim=True)
@@ -48,19 +49,16 @@ class DefaultOutput:
             self._screen.show(digest.parts)
         if verdict_follows:
             with _kept_file().open("a", encoding="utf-8") as file:
-                print(
-                    json.dumps(dataclasses.replace(digest, parts=[], full_lines=[]).packed(RenderContext())), file=file
-                )
+                ending = dataclasses.replace(digest, parts=[], full_lines=[])
+                print(json.dumps(ending.packed(RenderContext())), file=file)
         else:
             problems = [] if digest.full_lines else digest.problems
             self._print_ending([dataclasses.replace(digest, problems=problems)], repeats_errors=False)
 
     def print_verdict(self, *, check_mode: bool, failed_hosts: t.Sequence[str]) -> None:
         """Print what show() has kept, and forget it. `failed_hosts` have left this play or an earlier one."""
-        file = _kept_file()
-        kept = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
-        file.unlink(missing_ok=True)
-        digests = [Digest.unpacked(json.loads(line)) for line in kept]
+        digests = _kept_digests()
+        _kept_file().unlink(missing_ok=True)
         if failed_hosts and not any(digest.errors or digest.awaits_confirmation for digest in digests):
             failed = _FAILED.format(hosts=abridged(failed_hosts))
             digests.append(Digest(errors=[failed, *(error for digest in digests for error in digest.step_errors)]))
@@ -102,6 +100,12 @@ class DefaultOutput:
 
     def _write(self, line: str, tone: Tone) -> None:
         print_line(self._display, line, COLORS.get(tone))
+
+
+def _kept_digests() -> list[Digest]:
+    file = _kept_file()
+    lines = file.read_text(encoding="utf-8").splitlines() if file.exists() else []
+    return [Digest.unpacked(json.loads(line)) for line in lines]
 
 
 def _kept_file() -> Path:

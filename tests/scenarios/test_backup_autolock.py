@@ -104,7 +104,8 @@ def test_unlocked_again_and_the_key_shows_nowhere(lab: Lab, playbook: RunPlayboo
 
     # it is in nothing that was printed, returned, kept in a variable or archived
     assert taken.name in summary(run)[0]
-    (needed,) = restore_needs(run)
+    needed, of_copy = restore_needs(run)
+    assert " needs swarm_backup_password" in of_copy
     assert f"needs the unlock key uk1:{digest[:32]}" in needed
     assert manifest["unlock_key_fingerprint"] in run.stdout, "the manifest is not among what was shown"
     unpacked = subprocess.run(

@@ -190,8 +190,8 @@ releases:
   1.1.0:
     changes:
       breaking_changes:
-        - A dump that uses edited example commands of 1.0.0 lacks the other files on the
-          database's mount. Replace the commands with a recipe.
+        - A dump that uses edited example commands of 1.0.0 lacks the other files
+          on the database's mount. Replace the commands with a recipe.
         - A playbook that needs confirmation changes nothing without it. ``restore``
           and ``recover_quorum`` used to start, unlock and join nodes.
         - 'Add ``strategy: linear`` to your own plays if they would use a strategy
@@ -769,8 +769,8 @@ releases:
     changes:
       breaking_changes:
         - Backups also store small read-only bind mounts, and the images that no registry
-          is known to have. Run ``backup_data --check``, and check that they fit any quota
-          of your storage. A node without data then needs restic too. The setting
+          is known to have. Run ``backup_data --check``, and check that they fit any
+          quota of your storage. A node without data then needs restic too. The setting
           ``image`` of a service declines its image.
         - If you alert on the statistic ``suspect`` of ``backup_data``, also watch
           ``kept``.
@@ -1141,16 +1141,16 @@ releases:
   1.4.0:
     changes:
       breaking_changes:
-        - Run ``backup_data`` once. Only new recovery points record the links to your
-          mounts, the architectures of images, and what identifies a data disk.
-        - With several swarms, run ``list_backups`` with ``--limit`` for each, and check
-          that its off-site archives exist and are encrypted. Keep ``group_vars`` beside
-          the inventory.
-        - If you loop over ``include_role`` with a destination that uses ``item``, look
-          for stray directories that are named after archives.
         - A host pattern as the managers' or workers' group is refused by ``bootstrap``,
           ``bring_nodes_back``, ``move_manager``, ``recover_quorum`` and ``restore``.
           The other playbooks warn of it.
+        - If you loop over ``include_role`` with a destination that uses ``item``,
+          look for stray directories that are named after archives.
+        - Run ``backup_data`` once. Only new recovery points record the links to your
+          mounts, the architectures of images, and what identifies a data disk.
+        - With several swarms, run ``list_backups`` with ``--limit`` for each, and
+          check that its off-site archives exist and are encrypted. Keep ``group_vars``
+          beside the inventory.
         - backup, backup_data, rotate_unlock_key - a repository, destination or escrow
           inside the installed collection is refused. Move those files before you
           upgrade, and replace ``playbook_dir`` or ``role_path`` in their path.
@@ -1729,11 +1729,19 @@ releases:
           and ``unlock_key_escrow`` by ``swarm_escrow``.
         - Nodes need Python 3.9. On Ubuntu 20.04 and Enterprise Linux 8, install a
           newer Python, set ``ansible_python_interpreter``, and run ``prepare``.
+        - Nodes need the library ``crc32c`` to back up, verify, restore, repair or
+          recover a manager. Run ``prepare`` before the next scheduled backup. Where
+          the distribution has no such package, ``prepare`` builds its virtual environment,
+          which needs a package index or ``prepare_wheels``.
         - The 89 deprecated variables, such as ``backup_collect_to`` and ``restore_archive``,
           are refused before any change. The error lists each with its replacement,
           and so does ``docs/reference/removed_names.md``. A timer whose inventory
           has one fails, and reports that to its heartbeat. If another role owns such
           a name, add it to ``swarm_unrelated_variables``.
+        - The Python of nodes and of the controller needs the standard modules ``ctypes``
+          and ``lzma``.
+        - The check of service names on overlay networks needs ``dnspython``, which
+          ``prepare`` installs. Without it, that check is reported as skipped.
         - The controller needs Python 3.15 and ansible-core 2.22. On an older one,
           a run stops before any change. Install both before you upgrade, and rebuild
           execution environments. If the path of ``ansible-playbook`` changes, run
@@ -1844,14 +1852,26 @@ releases:
           UTF-16, or with added blanks. A damaged escrow is called damaged.
         - All roles - with a stdout callback such as ``ansible.posix.json``, print
           plans, progress and verdicts to stderr.
+        - Long errors of tasks, of the engine's journal and of a test restore's engine
+          are quoted whole. They were cut after 500 to 1000 characters, which could
+          drop the cause. Credentials are now also masked in the journal lines and
+          the output of ``dockerd --validate`` that an error quotes.
+        - Messages no longer take a service, a volume or a word in a quoted error
+          for a node or an option of the same name.
+        - The failures of a recovery point print their commands with the current run's
+          inventory, not that of the backup.
         - Updating a service with an old API version no longer removes the settings
           which that version lacks.
         - With ansible-core 2.22, a destination on another host was written and read
           on the controller if it followed one on the controller in ``swarm_copies``.
           Check that each host has its archives, and delete the stray directory on
           the controller.
+        - backup - the ``chown`` and ``chmod`` commands for an unsafe backup directory
+          can be pasted if its path has a space or another special character.
         - backup, backup_data, verify_backup - report an invalid option to the heartbeat,
           like any other failure.
+        - backup_data - the report counted each node's build of an image as another
+          image. It now says ``Saved 1 image in 3 versions``.
         - drain_managers - move no task to a manager that is drained next.
         - health - the remedy for blocked gossip names the data path port too.
         - health - the time to match volumes with their backups no longer grows with
@@ -1876,12 +1896,18 @@ releases:
           no longer replaces ``schedule_arguments``.
         - schedule - the trial of ``backup_data`` accepts a repository that only the
           managers have.
+        - swarm_backup_info - fail with ``missing_library`` if the host lacks a library,
+          instead of reporting the archive as not good.
         - swarm_info - ``await_services`` knows all errors of a missing image, and
           no longer waits for its timeout.
       minor_changes:
         - A restic repository in ``swarm_copies`` or ``swarm_archive_restic`` needs
           no password of its own. The controller then opens it with ``swarm_backup_password``.
         - Plain and encrypted archives in one directory share their retention.
+        - The manual is a quarter shorter, and the README of each role begins with
+          an example.
+        - The summary callback prints the name of a finished step as it is, not in
+          the past tense.
         - backup - moves earlier archives from ``swarm_backup_former_passwords`` to
           the current password.
         - backup - the verdict counts the services whose volumes it has not stored.
@@ -1893,6 +1919,8 @@ releases:
           from ``swarm_backup_former_passwords`` to the current password.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap
           of one service.
+        - swarm_move, swarm_recover, swarm_repair, swarm_restore - the return value
+          ``staying`` names the tasks that stay with their data.
         - swarm_restore - new options ``remove_nodes`` and ``replaced_nodes``, and
           the return value ``nodes``.
         - swarm_unlock_key - new options ``raft_key`` and ``former_raft_key``, and
@@ -1933,8 +1961,15 @@ releases:
           repositories.
     fragments:
       - archives.yml
+      - backup-data-wording.yml
       - hosts.yml
+      - libraries.yml
       - porting-guide.yml
+      - quoted-backup-directory.yml
       - revoked-stays-revoked.yml
+      - short-manual.yml
+      - staying_tasks.yml
       - stores.yml
+      - typed-messages.yml
+      - whole-engine-errors.yml
     release_date: '2027-01-08'

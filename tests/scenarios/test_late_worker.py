@@ -33,6 +33,7 @@ def test_a_late_worker_keeps_its_node_and_no_dead_manager_is_awaited(lab_factory
         "restore_host": "m1",
         "swarm_archive": str(archive),
         "restore_lost_managers": [second],
+        "restore_keep_nodes": ["m2"],  # the inventory no longer lists it, so its entry would be removed at once
         "restore_confirmed": True,
         "swarm_wait_timeout": 280,  # longer than a dead manager stays unknown
     }

@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed, Refused, failure
+from ansible_collections.quorate.swarm.plugins.module_utils.message_json import pack
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.backup import planner as backup
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.results import BackupReport
@@ -177,7 +178,7 @@ def test_archives_that_were_left_alone_are_named_and_fail_nothing() -> None:
 
 
 def test_a_copy_that_failed_is_a_failure_that_names_the_archive_and_is_not_made_by_another_backup() -> None:
-    copies = [{"changed": True}, {"failed": True, "msg": "Could not copy a.tar.gz: no room. Make room."}]
+    copies = [{"changed": True}, pack(failure(CopyFailed("copy a.tar.gz", "no room", "Make room")))]
     options = {"swarm_copies": ["/srv/b", STORE], "swarm_metrics_directory": "/srv/metrics"}
     answer = told(fleet(w1=info("w1", "worker")), {"m2": MADE}, copies=copies, **options)
     (line,) = answer.failures

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import typing as t
 from collections.abc import Mapping
 
 from .encoding import Json
 from .message import Kind, Message, Severity
+from .parsing.json_documents import BadJson, parse_json
 
 #: Key in a result: the severity of each warning and error in it, by its path, such as /copies/0/lines/2.
 SEVERITIES = "severities"
@@ -61,12 +63,20 @@ def unpack(result: t.Mapping[str, t.Any]) -> Json:
             return [unpacked(item, f"{path}/{index}") for index, item in enumerate(value)]
         if not isinstance(value, str):
             return value
-        outline = json.loads(outlines.get(path, "-1"))
-        message = _built(value, outline) if _length(outline) == len(value) else Message.of(Kind.TEXT, value)
+        message = _restored(value, outlines.get(path, ""))
         message.severity = Severity(severities.get(path, Severity.INFO.value))
         return message
 
     return {key: unpacked(item, f"/{key}") for key, item in result.items() if key not in (OUTLINES, SEVERITIES)}
+
+
+def _restored(text: str, written: str) -> Message:
+    """Rebuild a message from its outline. One that is damaged or does not fit leaves the text as it is."""
+    with contextlib.suppress(BadJson, LookupError, TypeError, ValueError):
+        outline = parse_json(written, list, "the outline of a message")
+        if _length(outline) == len(text):
+            return _built(text, outline)
+    return Message.of(Kind.TEXT, text)
 
 
 def _outline(text: str) -> t.Any:

@@ -111,3 +111,9 @@ def test_a_secret_is_masked_also_if_it_spans_two_values():
     whole = masked(say.node("db") + " has hunter2", mask)
     assert (whole, typed(whole)) == ("db has ***", [(Kind.NODE, "db")])
     assert masked(say.node("hunter") + "2", mask) == "***"
+
+
+@pytest.mark.parametrize("outline", ["", "[1,", "[]", "2", "[99,2]", "[1,null]", "[1,[],2]", '[1,{"a":1}]', "[1,5]"])
+def test_a_damaged_outline_leaves_the_text(outline):
+    text = unpack({"msg": "db", "outlines": {"/msg": outline}})["msg"]
+    assert (text, typed(text)) == ("db", [])

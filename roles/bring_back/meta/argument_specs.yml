@@ -15,6 +15,13 @@ argument_specs:
         type: list
         elements: str
         required: true
+      bring_back_at:
+        description:
+          - Return the objects to their state at a time, a log index, C(before:KIND/NAME) or a recovery point's ID.
+          - This also reverts services that have changed since.
+        type: str
+        default: ""
+        version_added: 2.0.0
       bring_back_allow_other_swarm:
         description: Accept an archive of another swarm, and copy its objects and secret values into this one.
         type: bool

@@ -11,5 +11,6 @@ import dataclasses
 @dataclasses.dataclass(frozen=True)
 class BringBackOptions:
     bring_back: list[str] = dataclasses.field(default_factory=list)
+    at: str = ""
     allow_other_swarm: bool = False
     confirmed: bool = False

@@ -21,10 +21,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.module_utils.yaml_text import is_plain, yaml_value
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import missing_confirmation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.commands import PrintedCommands
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import render
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import (
     context_of,
-    renders_messages,
+    rendered_result,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.confirming_command import repeated_command
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.default_output import (
@@ -87,9 +87,16 @@ class ActionModule(ActionBase):
 
     _requires_connection = False
 
-    @renders_messages
     def run(self, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
         result: Json = super().run(tmp, task_vars)
+        of_task = context_of(self, task_vars)
+        digest, planned = self._plan(task_vars, t.cast(PrintedCommands, of_task.commands))
+        printed = self._print(digest, {**result, **planned}, task_vars, of_task)
+        return rendered_result(printed, self._task, lambda: of_task)
+
+    def _plan(self, task_vars: t.Any, commands: PrintedCommands) -> tuple[Digest, Json]:
+        """Run the phase. Returns what to print, and the result of the task."""
+        result: Json = {}
         dummy, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         operation = args["operation"]
         if "mitogen" in ansible_internals.strategy_of(self):
@@ -102,8 +109,7 @@ class ActionModule(ActionBase):
         try:
             check_extra_vars(settings)
         except AnsibleTemplatePluginError as error:
-            return self._print(Digest(), {**result, "failed": True, "msg": str(error)}, task_vars)
-        commands = PrintedCommands(self, task_vars)
+            return Digest(), {"failed": True, "msg": str(error)}
         names = Digest()
         attendance = Attendance.of(settings) if phase.scope is Scope.PLAY else Attendance()
         advice = ""
@@ -115,8 +121,7 @@ class ActionModule(ActionBase):
             names = names_of(play)
             plan = phase.decide(play)
         except SwarmError as error:
-            refusal = {**failure(error), "msg": say.text(t"{error}\n{advice}").rstrip()}
-            return self._print(names, {**result, **refusal}, task_vars)
+            return names, {**failure(error), "msg": say.text(t"{error}\n{advice}").rstrip()}
         if play.settings and play.settings.borrowed:
             result[BORROWED] = {"run": settings.run, "hosts": play.settings.borrowed}
         if plan.failures and advice:
@@ -129,11 +134,10 @@ class ActionModule(ActionBase):
         if shown.result.get(CONFIRMATION_REQUIRED):
             digest.awaits_confirmation = True
             digest.next_step = _confirmation(operation, plan.pinned, commands)
-        return self._print(digest, {**result, **shown.result}, task_vars)
+        return digest, {**result, **shown.result}
 
-    def _print(self, digest: Digest, result: Json, task_vars: t.Mapping[str, t.Any]) -> Json:
+    def _print(self, digest: Digest, result: Json, task_vars: t.Mapping[str, t.Any], of_task: RenderContext) -> Json:
         """Print a digest, or pass it on to the summary callback. Return the result of the task."""
-        of_task = context_of(self, task_vars)
         if SUMMARY_IS_ACTIVE.is_set():
             return {**result, DIGEST: digest.packed(of_task)}
         if self._task.no_log:

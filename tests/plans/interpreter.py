@@ -46,7 +46,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.archive_fetc
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.confirmation import run_guarded
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrow import Escrow
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.keys.escrowed_call import EscrowedCall
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import rendered_result
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import (
+    context_of,
+    rendered_result,
+)
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import Presentation, present
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Plan, Play
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.heartbeat_urls import is_wanted
@@ -454,7 +457,7 @@ class Run:
             settings_of(variables),
             lambda: self._execute(task, name, options, variables, host, plugin._task.check_mode),
         )
-        return rendered_result(result, plugin, variables)
+        return rendered_result(result, plugin._task, lambda: context_of(plugin, variables))
 
     def _execute(self, task: Json, name: str, options: Json, variables: Json, host: str, check: bool) -> Json:
         target = self.template(task.get("delegate_to", host), variables)

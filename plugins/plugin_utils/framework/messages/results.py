@@ -22,16 +22,16 @@ def renders_messages(run: t.Callable[..., Json]) -> t.Callable[..., Json]:
 
     @functools.wraps(run)
     def rendering_run(action: t.Any, tmp: t.Any = None, task_vars: t.Any = None) -> Json:
-        return rendered_result(run(action, tmp, task_vars), action, task_vars)
+        context = functools.cache(lambda: context_of(action, task_vars))  # most results have no message
+        return rendered_result(run(action, tmp, task_vars), action._task, context)
 
     return rendering_run
 
 
-def rendered_result(result: Json, action: t.Any, task_vars: t.Any) -> Json:
+def rendered_result(result: Json, task: t.Any, context: t.Callable[[], RenderContext]) -> Json:
     """Render the messages of a result. Only the tasks of our roles, whose results planners read, keep the outlines."""
-    context = functools.cache(lambda: context_of(action, task_vars))
     packed = pack(result, lambda message: render(message, context()))
-    if not ansible_internals.collection_role(action._task):
+    if not ansible_internals.collection_role(task):
         packed.pop(OUTLINES, None)
     return packed
 

@@ -35,7 +35,7 @@ class SwarmError(Exception):
         self.details = details
         self.cause = say.worded(cause) or self.cause
         self.remedy = say.worded(remedy) or self.remedy
-        super().__init__(self.attempted)
+        super().__init__(str(self))
 
     def __init_subclass__(cls) -> None:
         cls.kind = re.sub(r"\B(?=[A-Z])", "_", cls.__name__).lower()

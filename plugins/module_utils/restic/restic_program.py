@@ -145,7 +145,7 @@ def secrets_in(address: str, environment: t.Mapping[str, str]) -> set[str]:
     return {*logins, *(value for name, value in environment.items() if value and _SECRET.search(name))}
 
 
-def masked(message: str, environment: t.Mapping[str, str]) -> str:
+def without_secrets(message: str, environment: t.Mapping[str, str]) -> str:
     """Put a message of restic or rclone on one line, without stack frames and the secrets of its environment."""
     for name, value in environment.items():
         if value and _SECRET.search(name):
@@ -158,13 +158,13 @@ def _on_one_line(message: str) -> str:
 
 
 def _cause_of(lasting: LastingError, environment: t.Mapping[str, str]) -> str:
-    return lasting.explanation + say.quoted(masked(lasting.quotation, environment))
+    return lasting.explanation + say.quoted(without_secrets(lasting.quotation, environment))
 
 
 def _timed_out(
     verb: str, status: int, stderr: str, limit: TimeLimit, environment: t.Mapping[str, str], *, can_raise: bool
 ) -> SwarmError:
-    text = say.quoted(masked(stderr, environment))
+    text = say.quoted(without_secrets(stderr, environment))
     setting = "stall_timeout" if limit.has_stalled else "timeout"
     remedy = "Check that the backend answers without prompting" + (f", or raise {setting}" if can_raise else "")
     if recurring := recurring_error(stderr):
@@ -181,7 +181,7 @@ def failure(
 ) -> SwarmError:
     """Build the error for a failed `restic VERB`. It is classified before masking, which can also hit ordinary words and IDs."""
     text = _on_one_line(stderr)
-    shown = say.quoted(masked(stderr, environment or {}))
+    shown = say.quoted(without_secrets(stderr, environment or {}))
     low = text.lower()
     if "already locked" in low or status == 11:
         return RepositoryInUse(f"run restic {verb}", shown, program="restic")

@@ -13,7 +13,7 @@ from .....module_utils import say
 from .....module_utils.archive.sheet_file import STORED_SHEET, sheet_name, write_sheet
 from .....module_utils.errors import SwarmError, error_text
 from .....module_utils.parsing.destinations import public_address
-from .....module_utils.restic.restic_program import OPEN_TIMEOUT, masked
+from .....module_utils.restic.restic_program import OPEN_TIMEOUT, without_secrets
 from . import rclone_remote
 from .repository import POINTS, Repository
 
@@ -46,7 +46,7 @@ def _upload(remote: rclone_remote.Remote, sheet: str) -> None:
             command, input=sheet.encode(), env=environment, capture_output=True, timeout=OPEN_TIMEOUT, check=True
         )
     except subprocess.CalledProcessError as error:
-        message = masked(error.stderr.decode(errors="replace"), remote.environment)[-300:]
+        message = without_secrets(error.stderr.decode(errors="replace"), remote.environment)[-300:]
         has_settings = "=" in remote.path  # which may be secret, and which the message may quote
         raise OSError(f"rclone has failed{'' if has_settings else f': {message}'}") from None
     except subprocess.TimeoutExpired:

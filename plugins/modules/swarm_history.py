@@ -64,6 +64,22 @@ options:
     type: list
     elements: str
     default: []
+  last_good:
+    description:
+      - Services for which RV(last_good) returns the last state in which they ran.
+      - With C(NAME:TARGET), only states count in which the mount at that target had another source.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
+  undo:
+    description:
+      - Return as RV(undo) the state before the last deployment. With O(objects) or O(since), return the state before the last
+        series of matching changes that are at most five minutes apart.
+      - If the changed services did not run in that state, another one is chosen.
+    type: bool
+    default: false
+    version_added: 2.0.0
 requirements:
   - cryptography, PyNaCl and crc32c, to read the raft log
 seealso:
@@ -144,9 +160,40 @@ sealed:
   description: Number of older entries that can no longer be decrypted.
   returned: success
   type: int
+undo:
+  description: The state that O(undo) asks for. Null if the log has none.
+  returned: success
+  type: dict
+  version_added: 2.0.0
+  contains:
+    time: {description: When this state ended., type: str}
+    at: {description: "Its time if that is exact, else its log index. Empty if the log cannot return to it.", type: str}
+    objects: {description: "What has to be brought back, such as V(stack/shop).", type: list, elements: str}
+    has_run: {description: False for a previous spec whose tasks are not in the log., type: bool}
+    differences:
+      description: What has changed since.
+      type: list
+      elements: dict
+      contains:
+        kind: {description: "Kind of the object, such as V(service).", type: str}
+        name: {description: Name of the object., type: str}
+        field:
+          description:
+            - What differs, such as V(image) or V(mount /data). V(removed) and V(replaced) mean the whole object.
+            - For V(other), RV(undo.differences[].after) names the fields whose values are not shown.
+          type: str
+        before: {description: The earlier value. Empty if there was none., type: str}
+        after: {description: The present value. Empty if there is none., type: str}
+        node_id: {description: "For a node, its ID.", type: str}
+last_good:
+  description: For each entry of O(last_good) that has such a state, a dictionary like RV(undo).
+  returned: success
+  type: dict
+  version_added: 2.0.0
 """
 
 import fnmatch
+import time
 import typing as t
 from pathlib import Path
 
@@ -158,11 +205,14 @@ from ..module_utils.operations.backups.check import open_in_work_folder
 from ..module_utils.operations.keys.own_keys import with_recovered_key
 from ..module_utils.parsing.object_names import ObjectName, nearest_names, parse_object_names, resolve, suggestion
 from ..module_utils.parsing.times import parse_time
-from ..module_utils.raft.history import ObjectEvent, RaftHistory, differences, history
+from ..module_utils.raft.history import ObjectEvent, differences, history
 from ..module_utils.raft.specs import Masked, Value
+from ..module_utils.raft.timeline.choice import StateFinder
+from ..module_utils.raft.timeline.recording import Timeline
 from ..module_utils.results.history import FieldValue, HistoryEvent, HistoryResult, UnmatchedName
 from ..module_utils.state.node_keys import fitting_key, parse_node_key, parse_unlock_keys, raft_keys
 from ..module_utils.wait import wait_for
+from ..module_utils.workloads.overrides.registry import OVERRIDES
 
 ARGUMENTS: dict[str, t.Any] = {
     "archive": {"type": "path"},
@@ -173,6 +223,8 @@ ARGUMENTS: dict[str, t.Any] = {
     "objects": {"type": "list", "elements": "str", "default": []},
     "show_env": {"type": "list", "elements": "str", "default": []},
     "show_fields": {"type": "list", "elements": "str", "default": []},
+    "last_good": {"type": "list", "elements": "str", "default": []},
+    "undo": {"type": "bool", "default": False},
 }
 
 
@@ -185,28 +237,38 @@ def list_changes(host: Host) -> HistoryResult:
         since = ""
     keys = parse_unlock_keys(params["unlock_keys"])
     if params["archive"]:
-        log = read_archive(host, params["archive"], keys)
+        finder = read_archive(host, params["archive"], keys)
     else:
         own = own_keys(host)
         state_keys = with_recovered_key(host, [*keys, *(own or [])])
-        log = wait_for(
+        finder = wait_for(
             lambda: read(host, host.state.path, state_keys, is_led=own is not None),
             bool,
             attempted=f"read the log in {host.state.path}",
             timeout=10,
             tolerate=(BadArchive,),  # its engine may be writing the last record
         )
+    log = finder.log
     known = log.names()
     if params["compared_with"]:
-        baseline = read_archive(host, params["compared_with"], keys, at=params["compared_at"])
+        baseline = read_archive(host, params["compared_with"], keys, at=params["compared_at"]).log
         log.events = differences(baseline, log)
         known |= baseline.names()
     wanted = [resolve(name, known) for name in wanted]
     selectors = [str(name) for name in wanted]
     matching = [event for event in log.events if not selectors or any(map(event.matches, selectors))]
-    events = [shown(event, params["show_fields"]) for event in matching if event.may_be_at_or_after(since)]
+    listed = [event for event in matching if event.may_be_at_or_after(since)]
+    events = [shown(event, params["show_fields"]) for event in listed]
     events = events[-params["newest"] :] if params["newest"] else events
+    states = {
+        entry: finder.last_good(*entry.split(":", 1)) for entry in params["last_good"] if not params["compared_with"]
+    }
+    undo = None
+    if params["undo"] and not params["compared_with"]:
+        undo = finder.before_changes(listed, is_burst=bool(selectors or since), words=selectors)
     return HistoryResult(
+        undo=undo,
+        last_good={entry: state for entry, state in states.items() if state},
         events=events,
         older=len(matching) - len(events),
         unmatched=report_unmatched(host, wanted, known),
@@ -228,7 +290,7 @@ def report_unmatched(host: Host, wanted: list[ObjectName], known: set[ObjectName
     return unmatched
 
 
-def read_archive(host: Host, path: str, keys: list[bytes], *, at: str | None = None) -> RaftHistory:
+def read_archive(host: Host, path: str, keys: list[bytes], *, at: str | None = None) -> StateFinder:
     """Read the log in an archive."""
     with open_in_work_folder(Path(path), unlock_keys=keys, folder=Path(host.module.tmpdir), at=at) as found:
         return read(host, found.copy, keys)
@@ -246,11 +308,16 @@ def own_keys(host: Host) -> list[bytes] | None:
     return parse_unlock_keys([text])
 
 
-def read(host: Host, directory: Path, keys: list[bytes], *, is_led: bool = False) -> RaftHistory:
+def read(host: Host, directory: Path, keys: list[bytes], *, is_led: bool = False) -> StateFinder:
     """Read the log in a state directory."""
     node_key = parse_node_key((directory / NODE_KEY).read_bytes())
     key = fitting_key(node_key, keys, attempted=f"open the log in {directory}")
-    return history(directory, raft_keys(node_key, key), is_led=is_led, show_env=host.params["show_env"])
+    timeline = Timeline(OVERRIDES)
+    observer = timeline if host.params["undo"] or host.params["last_good"] else None
+    log = history(
+        directory, raft_keys(node_key, key), is_led=is_led, show_env=host.params["show_env"], observer=observer
+    )
+    return StateFinder(log, timeline, now=max(timeline.time, int(time.time())))
 
 
 def shown(event: ObjectEvent, show_fields: t.Sequence[str] = ()) -> HistoryEvent:

@@ -638,6 +638,10 @@ symptoms:
     engine_disabled: {description: Whether systemd would not start the engine at boot., type: bool}
     volume_origins: {description: "By name, the device and server, or the plugin, of each volume that has one.", type: dict}
     wanted_origins: {description: "By service ID, the devices and servers that its mounts ask for. Only on a manager.", type: dict}
+    missing_references:
+      description: By service ID, the removed secrets and configs that its spec refers to. Only on a manager.
+      type: dict
+      version_added: 2.0.0
 unattached_containers:
   description:
     - The engine's error for each standalone container on an overlay network that its restart policy has failed to start,

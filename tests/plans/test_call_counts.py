@@ -40,8 +40,8 @@ EXPECTED = {
         23,
         {"archive_fetch": 1, "backup": 1, "data_backup": 2, "info": 8, "repository_labels": 1},  # the last only once
     ),
-    "health": ("health", one_swarm(), 13, {"backup_info": 3, "info": 3}),
-    "health with a repository": ("health", before_the_first_backup, 15, {"backup_info": 3, "info": 4}),
+    "health": ("health", one_swarm(), 14, {"backup_info": 3, "info": 3}),
+    "health with a repository": ("health", before_the_first_backup, 16, {"backup_info": 3, "info": 4}),
     "restore": (
         "restore",
         CASES["restore"],

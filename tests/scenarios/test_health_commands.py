@@ -57,19 +57,16 @@ def test_each_update_cures_its_finding(scene: Scene) -> None:
     scene.service("moved", "--mount src=moved,dst=/data --constraint node.role==worker")
     scene.service("labelled", "--mount src=labelled,dst=/data --constraint node.labels.disk==ssd")
     scene.service("once", f"{ON_M1} --mount src=once,dst=/data --restart-condition on-failure", "busybox:latest true")
-    scene.service("paused", "--restart-delay 60s")
     scene.service("spread", "--replicas 3 --replicas-max-per-node 1")
     scene.service("full", f"{ON_M1} --network tiny --replicas 6")
     scene.service("logged", "--restart-delay 20s --log-driver syslog --log-opt syslog-address=tcp://127.0.0.1:9")
     scene.service("mounted", "--restart-delay 20s --mount type=bind,src=/nowhere,dst=/data,readonly")
-    for name in ("loose", "moved", "labelled", "paused"):
+    for name in ("loose", "moved", "labelled"):
         wait_until(
             lambda name=name: "1/1" in manager.docker("service", "ls", f"--filter=name={name}"), timeout=120, what=name
         )
     manager.run("docker service update --detach --constraint-rm node.role==worker moved")
-    manager.run("docker service update --detach --no-resolve-image --args false paused")
     manager.run("docker node update --label-rm disk w1")
-    await_task(scene, "paused", "Failed")
     manager.run("sleep 60")  # after which an update counts as stuck
 
     broken = [
@@ -77,7 +74,6 @@ def test_each_update_cures_its_finding(scene: Scene) -> None:
         ("service_unpinned", "loose"),
         ("data_move_undone", "moved"),
         ("service_purpose_unclear", "once"),
-        ("update_paused", "paused"),
         *((BELOW, name) for name in ("labelled", "spread", "full", "logged", "mounted")),
     ]
     found = scene.findings(**QUICK)
@@ -85,11 +81,7 @@ def test_each_update_cures_its_finding(scene: Scene) -> None:
         command = command_in(found[key]["remedy"])
         for placeholder, value in {"SUBNET": "10.9.1.0/24", "NEW": "roomy", "TARGET": "/data"}.items():
             command = command.replace(f" {placeholder} ", f" {value} ")
-        manager.run(
-            command.replace("docker service update", "docker service update --detach").replace(
-                "rollback", "rollback --detach"
-            )
-        )
+        manager.run(command.replace("docker service update", "docker service update --detach"))
 
     wait_until(lambda: scene.findings(**QUICK).keys().isdisjoint(broken), timeout=180, what="the remedies to work")
     remove_services(scene)

@@ -107,7 +107,24 @@ class RaftHistory:
         return names
 
 
-def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: t.Container[str] = ()) -> RaftHistory:
+class LogObserver(t.Protocol):
+    """Sees every change that history() reads, also those of tasks."""
+
+    def record(self, index: int, action: str, kind: str, message: Region) -> None:
+        """Take note of a change. The action `found` stands for an object of a snapshot."""
+
+    def forget(self) -> None:
+        """Drop everything, because the log has a gap."""
+
+
+def history(
+    state_dir: Path,
+    keys: RaftKeys,
+    *,
+    is_led: bool = False,
+    show_env: t.Container[str] = (),
+    observer: LogObserver | None = None,
+) -> RaftHistory:
     """Build the change history of a swarm's objects from the whole raft log of a manager.
 
     Args:
@@ -116,6 +133,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
         is_led: Whether it runs and has a leader. Then all entries count: an entry's commit is only recorded with the
             next entry (docs/development/raft_store.md, Commit index).
         show_env: Names of variables in the environment of services whose values may be shown.
+        observer: Gets the changes in the same pass.
 
     Raises:
         BadArchive: The log is damaged, or a part is missing.
@@ -134,6 +152,8 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
             result.missing += entry.index - index - 1
             known = {}
             snapshot = newest_snapshot(state_dir)
+            if observer:
+                observer.forget()
         index = entry.index
         if entry.type != CHANGES or not len(entry.sealed):
             continue
@@ -143,11 +163,13 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
             result.sealed += 1
             continue
         if snapshot.index and index > snapshot.index:
-            known = {**_objects_of(snapshot, keys, show_env), **known}
+            known = {**_objects_of(snapshot, keys, show_env, observer), **known}
             snapshot = RaftSnapshot()
         result.first = result.first or index
         result.last = index
         for action, kind, message in actions_of(request):
+            if observer:
+                observer.record(index, action, kind, message)
             if action != "remove":
                 dated = message  # parsed only where its time is needed: most entries are of tasks
                 result.since = result.since or time_of(dated)
@@ -171,7 +193,7 @@ def history(state_dir: Path, keys: RaftKeys, *, is_led: bool = False, show_env: 
                     undated.append(len(result.events))
                 time = time_of(dated) or time_of(message)  # the log may begin with a removal
                 result.events.append(ObjectEvent(index, time, "", action, *identity, name, labels, changes))
-    result.objects = {**(_objects_of(snapshot, keys, show_env) if snapshot.index else {}), **known}
+    result.objects = {**(_objects_of(snapshot, keys, show_env, observer) if snapshot.index else {}), **known}
     result.until = time_of(dated)
     result.events = [dataclasses.replace(event, name=names[event.id]) for event in result.events]
     return result
@@ -200,14 +222,16 @@ def differences(then: RaftHistory, now: RaftHistory) -> list[ObjectEvent]:
 
 
 def _objects_of(
-    snapshot: RaftSnapshot, keys: RaftKeys, show_env: t.Container[str]
+    snapshot: RaftSnapshot, keys: RaftKeys, show_env: t.Container[str], observer: LogObserver | None
 ) -> dict[tuple[str, str], dict[str, Value]]:
-    """Return the specs in a snapshot, by kind and ID."""
-    return {
-        (kind, message.part(1).text()): object_fields(kind, message, show_env)
-        for kind, message in messages_in(snapshot, keys)
-        if kind in KINDS
-    }
+    """Return the specs in a snapshot, by kind and ID, and show its objects to the observer."""
+    objects = {}
+    for kind, message in messages_in(snapshot, keys):
+        if observer:
+            observer.record(snapshot.index, "found", kind, message)
+        if kind in KINDS:
+            objects[kind, message.part(1).text()] = object_fields(kind, message, show_env)
+    return objects
 
 
 def _changes(

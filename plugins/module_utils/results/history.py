@@ -8,6 +8,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..raft.timeline.earlier_state import EarlierState
+
 #: The value of a field in a spec; None if the field is not set.
 FieldValue = t.Union[str, int, float, list[str], None]
 
@@ -44,4 +46,6 @@ class HistoryResult:
     read_until: str
     missing: int
     sealed: int
+    undo: EarlierState | None = None
+    last_good: dict[str, EarlierState] = dataclasses.field(default_factory=dict)  #: by the entry of that option
     changed: bool = False

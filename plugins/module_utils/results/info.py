@@ -372,6 +372,8 @@ class SymptomsInfo:
     engine_disabled: bool = False  #: whether systemd would not start it at boot
     volume_origins: dict[str, str] = dataclasses.field(default_factory=dict)  #: see engine/services/volume_origins.py
     wanted_origins: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  #: only on a manager
+    #: By service ID, the removed objects that its spec refers to, such as `secret db`. Only on a manager.
+    missing_references: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -29,6 +29,11 @@
   when: __health_repositories.steps | length > 0
   run_once: "{{ not __health_repositories.steps | default({}) }}" # likewise
 
+- name: Compare the sick services with their last good state
+  ansible.builtin.include_tasks: history.yml
+  when: health_result.sick_services | length > 0
+  run_once: "{{ not health_result.sick_services | default({}) }}" # likewise
+
 - name: Set health_info and health_archives
   ansible.builtin.set_fact:
     health_info: "{{ __health_again if inventory_hostname in __health_plan.again else __health_info }}"

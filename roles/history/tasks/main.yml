@@ -53,6 +53,7 @@
         since: "{{ lookup('quorate.swarm.setting', 'history_since') }}"
         show_fields: "{{ lookup('quorate.swarm.setting', 'history_show_fields') }}"
         newest: "{{ lookup('quorate.swarm.setting', 'history_newest') }}"
+        undo: true
         escrow_cluster_id: "{{ __history_plan.steps[inventory_hostname] }}"
       register: __history_log
       ignore_unreachable: true

@@ -22,7 +22,10 @@ cured_in(
     "plugin_utils/stores/points/backup/service_commands.py",
     "docker service update --detach --label-add",
 )
-cured_in(_UPDATES, "update_paused", SICK, "docker service rollback")
+_UNDO = "test_last_good_state.py::test_the_first_command_cures_each_service"
+LAST_GOOD = "plugin_utils/operations/health/last_good.py"
+cured_in(_UNDO, "update_paused", APPLICATIONS + "earlier_states.py", "quorate.swarm.bring_back")
+cured_in(_UNDO, "reference_missing", LAST_GOOD, "docker node update")
 cured_in(_UPDATES, "tasks_stuck", TASKS, "--update-order stop-first")
 cured_in(_UPDATES, BELOW, TASKS, "docker network create", "--replicas-max-per-node", "--log-driver", "--mount-rm")
 cured_in(_UPDATES, BELOW, ADVICE, "Run: docker node update {} {}")

@@ -262,7 +262,7 @@ def earlier_changes(user: User, words: str) -> None:
     assert user.world.swarms[RED]["brought_back"] == ["secret/password"]
 
 
-@remedy(HISTORY, "To undo the last removal")
+@remedy(HISTORY, "To undo that")
 def removed_secret(user: User, words: str) -> None:
     usual_swarm(user)
     succeeds(user.paste(user.run("history").after(words)))

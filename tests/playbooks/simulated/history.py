@@ -8,6 +8,10 @@ from __future__ import annotations
 from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.timeline.earlier_state import (
+    EarlierState,
+    StateDifference,
+)
 from ansible_collections.quorate.swarm.plugins.module_utils.results.history import HistoryEvent, HistoryResult
 from simulated.backup import read_archive
 from simulated.call import Call
@@ -21,4 +25,6 @@ def swarm_history(call: Call) -> Json:
     event = HistoryEvent(
         index=7, time=FAR, until="", action="remove", kind="secrets", id="x", name="password", changes={}, stack=None
     )
-    return encode(HistoryResult([event], older=0, unmatched=[], read_since=FAR, read_until=FAR, missing=0, sealed=0))
+    undo = EarlierState(FAR, "6", ["secret/password"], [StateDifference("secret", "password", "removed")])
+    limits = {"older": 0, "read_since": FAR, "read_until": FAR, "missing": 0, "sealed": 0}
+    return encode(HistoryResult([event], unmatched=[], undo=undo if call.options["undo"] else None, **limits))

@@ -14,6 +14,7 @@ from pathlib import Path
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import TASK_ID_LABEL
+from ...engine.services.previous_spec import missing_references
 from ...engine.services.volume_origins import actual_origins, wanted_origins
 from ...errors import EngineError
 from ...host import boot
@@ -32,12 +33,14 @@ _IP_FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
 
 def host_symptoms(host: Host, services: t.Iterable[Json]) -> SymptomsInfo:
     """Gather the symptoms of the tasks, and the host settings that can cause faults. Only a manager has `services`."""
+    services = list(services)
     has_unit = host.engine.base_url.startswith("unix:") and host.daemon.systemd
     return dataclasses.replace(
         symptom_facts(host.engine),
         engine_disabled=has_unit and boot.is_disabled(host.run, host.params["service_name"]),
         volume_origins=actual_origins(volumes_of(host.engine)),
         wanted_origins=wanted_origins(services),
+        missing_references=missing_references(host.engine, services),
     )
 
 

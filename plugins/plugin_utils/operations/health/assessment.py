@@ -72,6 +72,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     network.check_forwarding,
     network.check_subnets,
     services.check_readable,
+    sick_services.check_references,
     services.check_tasks,
     services.check_global_services,
     sick_services.check_revived_containers,

@@ -17,6 +17,7 @@ from ....module_utils import say
 from ....module_utils.errors import Refused
 from ....module_utils.message import Kind, Message, Severity, severity_of
 from ....module_utils.results.backup_info import ArchiveInfo, BackupInfo
+from ....module_utils.results.history import HistoryResult
 from ....module_utils.results.repair import RepairResult
 from ....module_utils.results.unlock_key import UnlockKeyResult
 from ...framework.output.notices import Notice, heading, merged_lines
@@ -39,6 +40,7 @@ from ...swarm.health.queries import unmet_expectations
 from ...swarm.health.result import HealthResult, HealthStats, StrayHost, SwarmHealth, SwarmHealthStats, hosts_in
 from ...swarm.repair.advice import CHECK_MOUNT
 from ...swarm.repair.choice import swarm_of
+from . import last_good
 from .archives import listed_archives
 from .assessment import assess
 from .checks.network import check_ports
@@ -198,6 +200,8 @@ def _result(play: Play, swarms: list[SwarmHealth], others: list[StrayHost], unse
     result = HealthResult(swarms=swarms, others=others, worst=worst_of(swarms, others), unsettled=unsettled)
     for swarm in swarms:
         result.add_metrics(play.for_hosts(hosts_in(swarm)).shared, _metrics(swarm, play.now))
+        if swarm.host and (services := last_good.questions(swarm)):
+            result.sick_services[swarm.host] = services
     return result
 
 
@@ -241,6 +245,19 @@ def judge_data(play: Play) -> HealthResult:
             own = play.adopt_settings(hosts_in(swarms[cluster_id]), must_agree=False)
             swarms[cluster_id] = assess_data(own, swarms[cluster_id], holders.get(cluster_id), reader)
     return _result(play, list(swarms.values()), result.others, result.unsettled)
+
+
+@PLANNER.phase(required=["health_result", "__health_history"])
+def judge_history(play: Play) -> HealthResult:
+    """Add the last good state of each sick service to its finding."""
+    result = play.required("result", HealthResult)
+    swarms = []
+    for swarm in result.swarms:
+        if swarm.host in result.sick_services:
+            log = play.outcome("history", HistoryResult, swarm.host)
+            swarm = last_good.explained(swarm, log, is_alone=len(result.swarms) == 1)
+        swarms.append(swarm)
+    return dataclasses.replace(result, swarms=swarms)
 
 
 def _excusing_down_workers(play: Play, others: list[StrayHost], swarms: t.Iterable[SwarmHealth]) -> list[StrayHost]:

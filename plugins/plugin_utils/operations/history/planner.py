@@ -14,6 +14,7 @@ from ....module_utils.encoding import encode
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment
 from ....module_utils.parsing.object_names import suggestion
+from ....module_utils.raft.timeline.earlier_state import EarlierState
 from ....module_utils.results.archive_fetch import FetchedArchive
 from ....module_utils.results.history import FieldValue, HistoryEvent, HistoryResult
 from ...framework.output.layout import table
@@ -23,6 +24,7 @@ from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import NO_ANSWER, Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner
 from ...framework.planning.swarms import describe_states, limited_to, strays, swarms_of
+from ...swarm.applications import earlier_states
 from ...swarm.nodes.wording import counted_were
 from .options import HistoryOptions
 
@@ -31,7 +33,6 @@ _ATTEMPTED = "read the history"
 _ANY_SWARM = "any"
 _FROM_ARCHIVE = say.options({"swarm_archive": "ARCHIVE"})
 _ACTIONS = {"create": "created", "update": "changed", "remove": "REMOVED"}
-_RECREATABLE = ("configs", "networks", "secrets", "services")
 _MAX_VALUE_LENGTH = 60
 #: The time of a removal is shown as a range only if it is uncertain by more than this many seconds.
 _TIME_TOLERANCE = 60
@@ -224,7 +225,7 @@ def _unmatched(log: HistoryResult) -> t.Iterator[str]:
 
 
 def _notes(play: Play, host: str, log: HistoryResult) -> t.Iterator[str]:
-    """Say what the table omits, and how to undo the last removal."""
+    """Say what the table omits, and how to undo its changes."""
     if not log.events:
         yield "No matching changes."
     if log.older:
@@ -237,19 +238,17 @@ def _notes(play: Play, host: str, log: HistoryResult) -> t.Iterator[str]:
             t"For earlier changes, add {_FROM_ARCHIVE}"
         )
     )
-    removals = [event for event in log.events if event.action == "remove" and event.kind in _RECREATABLE]
-    if removals:
-        removed = {"bring_back": _last_removed(removals)}
-        yield say.text(t"To undo the last removal: {_for_log(play, host, say.playbook('bring_back', removed))}")
+    if log.undo:
+        yield _undo(play, host, log.undo)
     if log.missing:
         yield f"{log.missing} entries are missing from this log, because the manager was offline. Choose another manager with --limit."
     if log.sealed:
         yield f"{log.sealed} older entries cannot be decrypted, because autolock was switched or the swarm was restored since."
 
 
-def _last_removed(removals: t.Sequence[HistoryEvent]) -> str:
-    """Return the `KIND/NAME` of the last removed object, or of its stack if the previous removal belongs to it too."""
-    last = removals[-1]
-    if last.stack and len(removals) > 1 and removals[-2].stack == last.stack:
-        return f"stack/{last.stack}"
-    return f"{last.kind[:-1]}/{last.name}"
+def _undo(play: Play, host: str, state: EarlierState) -> str:
+    """Say what has changed since an earlier state, and how to return to it."""
+    if not state.differences:
+        return f"Nothing is left to undo: what was changed or removed since {state.time} is again as it was."
+    command = _for_log(play, host, earlier_states.return_command(state))
+    return say.text(t"Changed since {state.time}: {earlier_states.describe(state)}. To undo that: {command}")

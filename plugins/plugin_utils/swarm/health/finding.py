@@ -9,6 +9,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils import say
+from ....module_utils.encoding import OMIT_NONE
 from ....module_utils.engine.quorum import Reason
 from ..applications.problem import Problem
 
@@ -25,6 +26,8 @@ class Finding:
     what: str  #: the problem, with its figures
     object: str = ""  #: the affected node, host or service; a check leaves it empty for the whole swarm
     remedy: str = dataclasses.field(kw_only=True)
+    #: The target of a mount whose former source has the service's data. health then looks for the state before that change.
+    left_mount: str | None = dataclasses.field(default=None, kw_only=True, metadata=OMIT_NONE)
 
 
 Findings = t.Iterator[Finding]

@@ -212,3 +212,5 @@ class HealthResult(ReportWithMetrics):
     worst: str | None  #: the highest severity; None without findings
     unsettled: list[str]  #: why the result may still change by itself
     stats: HealthStats | None = None
+    #: By the manager that reads its raft log, the services whose last good state is looked up.
+    sick_services: dict[str, list[str]] = dataclasses.field(default_factory=dict)

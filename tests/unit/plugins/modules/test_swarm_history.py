@@ -94,7 +94,8 @@ def test_a_name_that_matches_nothing_is_reported_beside_one_that_does(tell):
 
 def test_a_comparison_knows_objects_that_were_removed_before_both_states(tell, monkeypatch):
     removal = ObjectEvent(7, "2026-01-31T02:03:04Z", "", "remove", "services", "id", "web", {}, {})
-    monkeypatch.setattr(module, "read_archive", lambda *args, **options: RaftHistory(events=[removal]))
+    finder = module.StateFinder(RaftHistory(events=[removal]), module.Timeline(), now=0)
+    monkeypatch.setattr(module, "read_archive", lambda *args, **options: finder)
     found = tell(archive="/new.tar.gz", compared_with="/old.tar.gz", objects="service,service/web,service/other")
     assert found["events"] == []
     assert [entry["name"] for entry in found["unmatched"]] == ["service/other"]

@@ -120,6 +120,16 @@ def _other_origins(seen: Observation, service_id: str, wanted: t.Mapping[str, st
                 yield say.text(t"{volume} on {host} uses {actual} instead of {origin}")
 
 
+def check_references(seen: Observation) -> Findings:
+    """Report the services that refer to a removed secret or config. Their tasks run until they are replaced."""
+    symptoms = seen.swarm.view.facts.symptoms
+    missing = symptoms.missing_references if symptoms else {}
+    for service_id in sorted(missing.keys() & seen.specs.keys()):
+        what = f"no new task can start, because its spec refers to the removed {' and '.join(missing[service_id])}"
+        remedy = "Create what is missing, and deploy again. A new object of the same name needs that deployment too"
+        yield Finding("reference_missing", "error", what, seen.specs[service_id]["Name"], remedy=remedy)
+
+
 def check_updates(seen: Observation) -> Findings:
     workloads = seen.workloads
     for service in workloads.services:
@@ -130,13 +140,7 @@ def check_updates(seen: Observation) -> Findings:
         name = spec["Name"]
         if state in ("paused", "rollback_paused"):
             what = f"its {'update' if state == 'paused' else 'rollback'} is paused, because a new task has failed"
-            remedy = "Correct the cause, and deploy again"
-            if state == "paused":
-                remedy += (
-                    ". Or, if your own deployment began the update, and the previous version is pinned to any local "
-                    "data too: "
-                ) + say.command(t"docker service rollback {name}")
-            yield Finding("update_paused", "warning", what, name, remedy=remedy)
+            yield Finding("update_paused", "warning", what, name, remedy="Correct the cause, and deploy again")
         if (spec.get("UpdateConfig") or {}).get("Order") != "start-first":
             continue
         data = {

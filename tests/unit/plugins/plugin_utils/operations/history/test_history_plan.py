@@ -81,7 +81,7 @@ def test_each_changed_field_has_a_line() -> None:
             event("remove", "networks", "front"),
         )
     ).lines
-    assert lines[:-2] == [
+    assert lines[:-1] == [
         "swarm blue, read on m1:",
         "time                  what     kind     name",
         "2026-01-31T02:03:04Z  changed  service  web       replicas: 3 -> 2",
@@ -94,8 +94,7 @@ def test_each_changed_field_has_a_line() -> None:
         "2026-01-31T02:03:04Z  REMOVED  config   site      or later, before 2026-01-31T03:03:10Z",
         "2026-01-31T02:03:04Z  REMOVED  network  front     or later",
     ]
-    assert "2026-01-01T00:00:00Z to 2026-01-31T04:00:00Z and does not record who" in lines[-2]
-    assert lines[-1].endswith("quorate.swarm.bring_back -e bring_back=network/front")
+    assert "2026-01-01T00:00:00Z to 2026-01-31T04:00:00Z and does not record who" in lines[-1]
 
 
 def test_what_is_left_out_is_told() -> None:
@@ -127,10 +126,12 @@ def test_a_comparison_has_no_times() -> None:
     ]
 
 
-def test_a_removed_stack_is_suggested_as_a_whole() -> None:
-    parts = [
-        event("remove", "services", "vote_web", stack="vote"),
-        event("remove", "networks", "vote_front", stack="vote"),
-    ]
-    assert report(told(*parts)).lines[-1].endswith("-e bring_back=stack/vote")
-    assert report(told(parts[0])).lines[-1].endswith("-e bring_back=service/vote_web")
+def test_the_undo_command_names_the_objects_and_the_point() -> None:
+    gone = [{"kind": "service", "name": name, "field": "removed"} for name in ("vote_db", "vote_web")]
+    undo = {"time": "2026-01-31T02:03:04Z", "at": "17", "objects": ["stack/vote"], "differences": gone}
+    assert report(told(undo=undo)).lines[-1] == (
+        "Changed since 2026-01-31T02:03:04Z: service vote_db was removed; service vote_web was removed. To undo that: "
+        "ansible-playbook quorate.swarm.bring_back -e bring_back=stack/vote -e bring_back_at=17"
+    )
+    done = report(told(undo={**undo, "objects": [], "differences": []})).lines[-1]
+    assert done.startswith("Nothing is left to undo")

@@ -1,0 +1,275 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose the point of the raft log to return to: the last good state of a service, or the state before some changes. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import re
+import typing as t
+
+from ...moment import moment, moment_text
+from ..history import ObjectEvent, RaftHistory
+from ..specs import Hidden, Masked
+from .differences import fate_of, label_differences, mounts_by_target, service_differences
+from .earlier_state import EarlierState, StateDifference
+from .recording import BEFORE_LOG, NEVER, PREVIOUS, TimedSpec, Timeline
+from .runs import GoodRun, good_runs
+
+#: Most seconds between two changes of one deployment, and between two deployments of one burst.
+_DEPLOYMENT_GAP = 10
+_BURST_GAP = 300
+#: Seconds within which a return to an earlier spec counts as its undoing, and not as a deployment.
+_UNDO_PERIOD = 86400
+
+
+@dataclasses.dataclass
+class LoggedDeployment:
+    """Changes and removals that followed each other closely. Creations do not count, because nothing undoes them."""
+
+    events: list[ObjectEvent]
+    start: float
+    end: float
+
+    @property
+    def index(self) -> int:
+        return self.events[0].index
+
+
+class StateFinder:
+    """Finds earlier states in one log.
+
+    Args:
+        now: When the log ends, in seconds.
+    """
+
+    def __init__(self, log: RaftHistory, timeline: Timeline, *, now: int) -> None:
+        self.log = log
+        self.timeline = timeline
+        self.now = now
+        self.runs = functools.cache(lambda name: good_runs(timeline, name, now))
+
+    def last_good(self, name: str, left_target: str = "") -> EarlierState | None:
+        """Return the last state in which a service ran; None if the log has none, and no previous spec from before its start.
+
+        Args:
+            left_target: Only states count in which this mount had another source than it has now.
+        """
+        current = self.timeline.current(name)
+        if current is None:
+            return None
+
+        def counts(version: TimedSpec) -> bool:
+            old, new = (mounts_by_target(compared).get(left_target) for compared in (version, current))
+            return not left_target or old not in (None, new)
+
+        runs = [run for run in self.runs(name) if counts(run.version)]
+        if runs:
+            return self._state_of(name, runs[-1])
+        oldest = self.timeline.versions[name][0]
+        if oldest.index > BEFORE_LOG or oldest is current or not counts(oldest):
+            return None
+        differences = service_differences(self.timeline, name, oldest.index)
+        return EarlierState(moment_text(oldest.until_time), "", [f"service/{name}"], differences, has_run=False)
+
+    def _state_of(self, name: str, run: GoodRun) -> EarlierState:
+        """Describe the end of a good run, with the deployments that may have ended it."""
+        version = run.version
+        needed = {other for other in self.timeline.versions if other != name and self._names(version, other)}
+        in_stack = {other for other, versions in self.timeline.versions.items() if versions[-1].stack == version.stack}
+        related = {name, *needed, *(in_stack if version.stack else ())}
+        events = [event for event in self.log.events if event.kind == "services" and event.name in related]
+        tasks = self.timeline.tasks[version.service_id].values()
+        has_crashed = any(task.has_exited and run.until <= task.ended < version.until for task in tasks)
+        causes = []
+        for deployment in self._deployments(events):
+            is_own = any(event.index == version.until for event in deployment.events)
+            is_recent = run.until_time - deployment.end <= _BURST_GAP
+            takes_needed = any(event.action == "remove" and event.name in needed for event in deployment.events)
+            is_during_run = run.since < deployment.index <= run.until
+            if is_own or (has_crashed and is_during_run and (is_recent or takes_needed)):
+                causes.append(deployment)
+        index = max(version.index, min(version.until, run.until, *(cause.index for cause in causes)) - 1)
+        touched = {event.name for cause in causes for event in cause.events if event.name != name}
+        others = sorted(other for other in touched if self._worked_at(other, index))
+        differences = self._differences([name, *others], index)
+        labels = label_differences(self.timeline, version, self._before_label_changes(run, index))
+        time = min([run.until_time, *(int(cause.start) for cause in causes if differences)])
+        objects = self._selectors(differences, index, always=name) if differences else []
+        at = self._point(index) if self._is_in_reach(differences, index) else ""
+        return EarlierState(moment_text(time), at, objects, [*differences, *labels])
+
+    def _before_label_changes(self, run: GoodRun, index: int) -> int:
+        """Move an index back over the changes of nodes that came just before the end of a run. Swarm then stops the task."""
+        changes = (event for event in self.log.events if event.kind == "nodes" and event.action == "update")
+        recent = (event.index - 1 for event in changes if run.until_time - moment(event.time) <= _DEPLOYMENT_GAP)
+        return max(run.since, min([index, *recent]))
+
+    def _names(self, version: TimedSpec, other: str) -> bool:
+        """Whether the variables or the command of a service mention another service, with or without its stack."""
+        word = re.escape(other.removeprefix(f"{version.stack}_"))
+        values = (value.value for value in version.fields.values() if isinstance(value, (Hidden, Masked)))
+        return any(re.search(rf"(?<![a-z0-9-]){word}(?![\w-])", repr(value)) for value in values)
+
+    def before_changes(
+        self, listed: t.Sequence[ObjectEvent], *, is_burst: bool, words: t.Sequence[str]
+    ) -> EarlierState | None:
+        """Return the state before the last deployment among the listed events; None if nothing can be undone.
+
+        If the services did not run in that state, an earlier one is chosen. It has no objects if it is the present state.
+
+        Args:
+            is_burst: Whether to go back over all listed deployments that followed each other within minutes.
+            words: The selectors of the listing. Other objects are left alone.
+        """
+        deployments = self._deployments(filter(self._has_good_past, listed))
+        if not deployments:
+            return None
+        chosen = [deployments.pop()]
+        while is_burst and deployments and chosen[0].start - deployments[-1].end <= _BURST_GAP:
+            chosen.insert(0, deployments.pop())
+        owners = {self._owner(event) for deployment in chosen for event in deployment.events}
+        own = [
+            event
+            for event in self.log.events
+            if self._owner(event) in owners and (not words or any(map(event.matches, words)))
+        ]
+        known = self._deployments(filter(self._has_good_past, own))
+        undone = self._undone_since(chosen, deployments)
+        recent = [deployment for deployment in known if deployment.events[-1].index >= undone]
+        older = [deployment for deployment in reversed(known) if deployment.events[-1].index < undone]
+        services = {event.name for event in own if event.kind == "services"}
+        sick = {name for name in services if not self._worked_at(name, NEVER - 1) and self.runs(name)}
+        for deployment in [*recent, *older]:
+            index = self._index_before(deployment, own)
+            changed = [event for later in known if later.index >= deployment.index for event in later.events]
+            differences = self._undoing(changed, index)
+            names = {found.name for found in differences if found.kind == "service"}
+            is_good = all(self._worked_at(name, index) for name in names)
+            # A later point is better if only that has a service which is now broken.
+            lacks = any(self._first_good(name) > index and name in sick for name in {event.name for event in changed})
+            is_cure = bool(differences) or deployment is recent[-1] or not any(map(self.timeline.current, sick))
+            if is_good and not lacks and is_cure and self._is_in_reach(differences, index):
+                objects = self._selectors(differences, index)
+                return EarlierState(moment_text(deployment.start), self._point(index), objects, differences)
+        return None
+
+    def _has_good_past(self, event: ObjectEvent) -> bool:
+        """Whether an event is of no service, or of one that had worked before it."""
+        versions = self.timeline.versions.get(event.name, ())
+        earlier = (version.index for version in versions if version.index < event.index)
+        return event.kind != "services" or any(self._worked_at(event.name, index) for index in earlier)
+
+    def _first_good(self, name: str) -> int:
+        return self.runs(name)[0].version.index if self.runs(name) else PREVIOUS
+
+    def _undone_since(self, chosen: list[LoggedDeployment], earlier: list[LoggedDeployment]) -> int:
+        """Return the index of the first chosen change, or of an earlier one that the chosen deployments have reverted."""
+        changed = {event.name for deployment in chosen for event in deployment.events if event.kind == "services"}
+        for deployment in reversed(earlier):
+            if chosen[0].start - deployment.end > _UNDO_PERIOD:
+                break
+            index = deployment.index - 1
+            for name in changed.intersection(event.name for event in deployment.events):
+                is_back = not service_differences(self.timeline, name, index)
+                if is_back and service_differences(self.timeline, name, chosen[0].index - 1):
+                    return deployment.index
+        return chosen[0].index
+
+    def _index_before(self, deployment: LoggedDeployment, events: t.Sequence[ObjectEvent]) -> int:
+        """Return the last index before a deployment, and before the new services with which it began."""
+        index = deployment.index - 1
+        changed = {event.name for event in deployment.events}
+        for event in reversed([event for event in events if event.index <= index and event.kind == "services"]):
+            is_part = event.action == "create" and deployment.start - moment(event.time) <= _DEPLOYMENT_GAP
+            tasks = self.timeline.tasks[event.id].values()
+            if not is_part or event.name in changed or any(task.started < deployment.index for task in tasks):
+                break
+            index = event.index - 1
+        return index
+
+    def _undoing(self, changed: t.Sequence[ObjectEvent], index: int) -> list[StateDifference]:
+        """Compare the objects of these events with their state at an index."""
+        found = self._differences(sorted({event.name for event in changed if event.kind == "services"}), index)
+        for event in changed:
+            dependency = self.timeline.dependencies.get(event.id)
+            if dependency and dependency.exists_at(index) and fate_of(self.timeline, dependency) == "removed":
+                found.append(StateDifference(dependency.kind[:-1], dependency.name, "removed"))
+        return list(dict.fromkeys(found))
+
+    def _differences(self, names: t.Iterable[str], index: int) -> list[StateDifference]:
+        return list(dict.fromkeys(found for name in names for found in service_differences(self.timeline, name, index)))
+
+    def _worked_at(self, name: str, index: int) -> bool:
+        """Whether a service had a version that ran at an index, or was scaled to 0, or is older than all that the log knows."""
+        version = self.timeline.version_at(name, index)
+        if version is None:
+            return False
+        if version.fields.get("replicas") == 0 or not self.timeline.tasks[version.service_id]:
+            return True
+        return any(run.version is version and index < run.until for run in self.runs(name))
+
+    def _deployments(self, events: t.Iterable[ObjectEvent]) -> list[LoggedDeployment]:
+        """Group what bring_back can undo. An object that changes again begins a new deployment."""
+        found: list[LoggedDeployment] = []
+        for event in filter(self._is_undoable, events):
+            time = self._time_of(event)
+            last = found[-1] if found else None
+            if last and time - last.end <= _DEPLOYMENT_GAP and all(event.id != other.id for other in last.events):
+                last.events.append(event)
+                last.end = time
+            else:
+                found.append(LoggedDeployment([event], time, time))
+        return found
+
+    def _time_of(self, event: ObjectEvent) -> float:
+        """Return the time of an event. That of a removal is the time of the next entry."""
+        return moment(event.time) if event.action != "remove" else moment(event.until) if event.until else self.now
+
+    def _is_undoable(self, event: ObjectEvent) -> bool:
+        if event.action == "remove":
+            return event.kind in ("services", "secrets", "configs", "networks")
+        versions = self.timeline.versions.get(event.name, ()) if event.kind == "services" else ()
+        return any(version.until == event.index for version in versions)
+
+    def _owner(self, event: ObjectEvent) -> str:
+        return f"stack/{event.stack}" if event.stack else f"{event.kind[:-1]}/{event.name}"
+
+    def _selectors(self, differences: t.Sequence[StateDifference], index: int, always: str = "") -> list[str]:
+        """Name what bring_back has to return. A stack stands for several of its objects, unless it would revert others too."""
+        services = {found.name for found in differences if found.kind == "service"} or ({always} if always else set())
+        stacks: dict[str, list[str]] = {}
+        attached: set[tuple[str, str]] = set()
+        for name in sorted(services):
+            version = t.cast(TimedSpec, self.timeline.version_at(name, index))
+            stacks.setdefault(version.stack, []).append(f"service/{name}")
+            attached.update((used.kind[:-1], used.name) for used in self.timeline.references(version).values() if used)
+        gone = {(found.kind, found.name) for found in differences if found.kind != "service"} - attached
+        selectors = [f"{kind}/{name}" for kind, name in sorted(gone)]
+        for stack, own in stacks.items():
+            versions = {name: self.timeline.version_at(name, index) for name in self.timeline.versions}
+            rest = [
+                name
+                for name, version in versions.items()
+                if version and version.stack == stack and name not in services
+            ]
+            is_whole = stack and len(own) > 1 and not self._differences(rest, index)
+            selectors += [f"stack/{stack}"] if is_whole else own
+        return selectors
+
+    def _is_in_reach(self, differences: t.Iterable[StateDifference], index: int) -> bool:
+        """Whether the log has an index, and the services at it as objects of their own, not only as previous specs."""
+        versions = (self.timeline.version_at(found.name, index) for found in differences if found.kind == "service")
+        return index >= self.log.first - 1 and all(version and version.index != PREVIOUS for version in versions)
+
+    def _point(self, index: int) -> str:
+        """Return an index as a time, if that selects the same objects; see point_at_time()."""
+        following = next((event for event in self.log.events if event.index > index), None)
+        if following is None or following.action == "remove":
+            return str(index)
+        time = moment_text(moment(following.time) - 1)
+        earlier = (event for event in self.log.events if event.index <= index)
+        is_exact = self.log.since < time and not any(event.may_be_at_or_after(time) for event in earlier)
+        return time if is_exact else str(index)

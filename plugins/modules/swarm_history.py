@@ -265,7 +265,7 @@ def list_changes(host: Host) -> HistoryResult:
     }
     undo = None
     if params["undo"] and not params["compared_with"]:
-        undo = finder.before_changes(listed, is_burst=bool(selectors or since), words=selectors)
+        undo = finder.before_changes(listed, words=selectors, has_start=bool(since))
     return HistoryResult(
         undo=undo,
         last_good={entry: state for entry, state in states.items() if state},

@@ -16,7 +16,7 @@ from ..specs import Hidden, Masked
 from .differences import fate_of, label_differences, mounts_by_target, service_differences
 from .earlier_state import EarlierState, StateDifference
 from .recording import BEFORE_LOG, NEVER, PREVIOUS, TimedSpec, Timeline
-from .runs import GoodRun, good_runs
+from .runs import GoodRun, good_runs, has_crashed
 
 #: Most seconds between two changes of one deployment, and between two deployments of one burst.
 _DEPLOYMENT_GAP = 10
@@ -36,6 +36,13 @@ class LoggedDeployment:
     @property
     def index(self) -> int:
         return self.events[0].index
+
+
+def _start_of_burst(deployments: t.Sequence[LoggedDeployment], position: int, gap: int) -> int:
+    """Go back from a position while the deployments are at most `gap` seconds apart."""
+    while position and deployments[position].start - deployments[position - 1].end <= gap:
+        position -= 1
+    return position
 
 
 class StateFinder:
@@ -68,11 +75,14 @@ class StateFinder:
         runs = [run for run in self.runs(name) if counts(run.version)]
         if runs:
             return self._state_of(name, runs[-1])
-        oldest = self.timeline.versions[name][0]
-        if oldest.index > BEFORE_LOG or oldest is current or not counts(oldest):
+        previous, *later = self.timeline.versions[name]
+        if previous.index != PREVIOUS or not counts(previous) or has_crashed(self.timeline, previous, self.now):
             return None
-        differences = service_differences(self.timeline, name, oldest.index)
-        return EarlierState(moment_text(oldest.until_time), "", [f"service/{name}"], differences, has_run=False)
+        # Otherwise the following version may have run for months before the log began.
+        is_cause = later[0].index > BEFORE_LOG or later[0].has_failed or bool(left_target)
+        differences = service_differences(self.timeline, name, PREVIOUS)
+        objects = [f"service/{name}"] if is_cause else []
+        return EarlierState(moment_text(previous.until_time), "", objects, differences, has_run=False)
 
     def _state_of(self, name: str, run: GoodRun) -> EarlierState:
         """Describe the end of a good run, with the deployments that may have ended it."""
@@ -82,14 +92,14 @@ class StateFinder:
         related = {name, *needed, *(in_stack if version.stack else ())}
         events = [event for event in self.log.events if event.kind == "services" and event.name in related]
         tasks = self.timeline.tasks[version.service_id].values()
-        has_crashed = any(task.has_exited and run.until <= task.ended < version.until for task in tasks)
+        has_exited = any(task.has_exited and run.until <= task.ended < version.until for task in tasks)
         causes = []
         for deployment in self._deployments(events):
             is_own = any(event.index == version.until for event in deployment.events)
             is_recent = run.until_time - deployment.end <= _BURST_GAP
             takes_needed = any(event.action == "remove" and event.name in needed for event in deployment.events)
             is_during_run = run.since < deployment.index <= run.until
-            if is_own or (has_crashed and is_during_run and (is_recent or takes_needed)):
+            if is_own or (has_exited and is_during_run and (is_recent or takes_needed)):
                 causes.append(deployment)
         index = max(version.index, min(version.until, run.until, *(cause.index for cause in causes)) - 1)
         touched = {event.name for cause in causes for event in cause.events if event.name != name}
@@ -114,47 +124,64 @@ class StateFinder:
         return any(re.search(rf"(?<![a-z0-9-]){word}(?![\w-])", repr(value)) for value in values)
 
     def before_changes(
-        self, listed: t.Sequence[ObjectEvent], *, is_burst: bool, words: t.Sequence[str]
+        self, listed: t.Sequence[ObjectEvent], *, words: t.Sequence[str] = (), has_start: bool = False
     ) -> EarlierState | None:
         """Return the state before the last deployment among the listed events; None if nothing can be undone.
 
-        If the services did not run in that state, an earlier one is chosen. It has no objects if it is the present state.
+        It has no differences if the deployment has been undone.
 
         Args:
-            is_burst: Whether to go back over all listed deployments that followed each other within minutes.
-            words: The selectors of the listing. Other objects are left alone.
+            words: The selectors of the listing. Other objects are left alone. With them, as with `has_start`, the state is
+                that before all deployments that followed each other within minutes.
+            has_start: Whether the user has chosen where the listing begins. If its last changes have been undone, the
+                earlier ones are next.
         """
         deployments = self._deployments(filter(self._has_good_past, listed))
-        if not deployments:
-            return None
-        chosen = [deployments.pop()]
-        while is_burst and deployments and chosen[0].start - deployments[-1].end <= _BURST_GAP:
-            chosen.insert(0, deployments.pop())
-        owners = {self._owner(event) for deployment in chosen for event in deployment.events}
+        gap = _BURST_GAP if words or has_start else -1
+        state = None
+        while deployments:
+            begin = _start_of_burst(deployments, len(deployments) - 1, gap)
+            burst = deployments[begin:]
+            begin = _start_of_burst(deployments, self._first_undone(burst, deployments[:begin]), gap)
+            first = deployments[begin].index
+            state = self._good_state(burst, first, words) or state
+            if not has_start or state is None or state.differences:
+                break
+            del deployments[begin:]
+        return state
+
+    def _good_state(self, burst: list[LoggedDeployment], first: int, words: t.Sequence[str]) -> EarlierState | None:
+        """Return the earliest state from the index `first` on in which the services of a burst ran, else the last before it."""
+        owners = {self._owner(event) for deployment in burst for event in deployment.events}
         own = [
             event
             for event in self.log.events
             if self._owner(event) in owners and (not words or any(map(event.matches, words)))
         ]
         known = self._deployments(filter(self._has_good_past, own))
-        undone = self._undone_since(chosen, deployments)
-        recent = [deployment for deployment in known if deployment.events[-1].index >= undone]
-        older = [deployment for deployment in reversed(known) if deployment.events[-1].index < undone]
+        recent = [deployment for deployment in known if deployment.events[-1].index >= first]
+        older = [deployment for deployment in reversed(known) if deployment.events[-1].index < first]
         services = {event.name for event in own if event.kind == "services"}
-        sick = {name for name in services if not self._worked_at(name, NEVER - 1) and self.runs(name)}
+        broken = {name for name in services if self.runs(name) and not self._worked_at(name, NEVER - 1)}
         for deployment in [*recent, *older]:
             index = self._index_before(deployment, own)
             changed = [event for later in known if later.index >= deployment.index for event in later.events]
             differences = self._undoing(changed, index)
-            names = {found.name for found in differences if found.kind == "service"}
-            is_good = all(self._worked_at(name, index) for name in names)
-            # A later point is better if only that has a service which is now broken.
-            lacks = any(self._first_good(name) > index and name in sick for name in {event.name for event in changed})
-            is_cure = bool(differences) or deployment is recent[-1] or not any(map(self.timeline.current, sick))
-            if is_good and not lacks and is_cure and self._is_in_reach(differences, index):
-                objects = self._selectors(differences, index)
-                return EarlierState(moment_text(deployment.start), self._point(index), objects, differences)
+            reverted = {found.name for found in differences if found.kind == "service"}
+            if not all(self._worked_at(name, index) for name in reverted) or not self._is_in_reach(differences, index):
+                continue
+            # A later state is better if only that repairs a service: one that is newer, or that was given an old spec again.
+            unrepaired = broken.intersection(event.name for event in changed) - reverted
+            if deployment in recent[:-1] and any(self._is_repaired_later(name, index) for name in unrepaired):
+                continue
+            objects = self._selectors(differences, index)
+            return EarlierState(moment_text(deployment.start), self._point(index), objects, differences)
         return None
+
+    def _is_repaired_later(self, name: str, index: int) -> bool:
+        """Whether the last good state of a service is after an index, and differs from its present state."""
+        good = self.runs(name)[-1].version.index
+        return good > index and bool(service_differences(self.timeline, name, good))
 
     def _has_good_past(self, event: ObjectEvent) -> bool:
         """Whether an event is of no service, or of one that had worked before it."""
@@ -162,21 +189,19 @@ class StateFinder:
         earlier = (version.index for version in versions if version.index < event.index)
         return event.kind != "services" or any(self._worked_at(event.name, index) for index in earlier)
 
-    def _first_good(self, name: str) -> int:
-        return self.runs(name)[0].version.index if self.runs(name) else PREVIOUS
-
-    def _undone_since(self, chosen: list[LoggedDeployment], earlier: list[LoggedDeployment]) -> int:
-        """Return the index of the first chosen change, or of an earlier one that the chosen deployments have reverted."""
-        changed = {event.name for deployment in chosen for event in deployment.events if event.kind == "services"}
-        for deployment in reversed(earlier):
-            if chosen[0].start - deployment.end > _UNDO_PERIOD:
+    def _first_undone(self, burst: list[LoggedDeployment], earlier: list[LoggedDeployment]) -> int:
+        """Return the position of the first earlier deployment that a burst has reverted; else that of the burst itself."""
+        first = len(earlier)
+        changed = {event.name for deployment in burst for event in deployment.events if event.kind == "services"}
+        pending = {name for name in changed if service_differences(self.timeline, name, burst[0].index - 1)}
+        for position, deployment in reversed(list(enumerate(earlier))):
+            if burst[0].start - deployment.end > _UNDO_PERIOD:
                 break
-            index = deployment.index - 1
-            for name in changed.intersection(event.name for event in deployment.events):
-                is_back = not service_differences(self.timeline, name, index)
-                if is_back and service_differences(self.timeline, name, chosen[0].index - 1):
-                    return deployment.index
-        return chosen[0].index
+            for name in pending.intersection(event.name for event in deployment.events):
+                if not service_differences(self.timeline, name, deployment.index - 1):
+                    pending.remove(name)
+                    first = position
+        return first
 
     def _index_before(self, deployment: LoggedDeployment, events: t.Sequence[ObjectEvent]) -> int:
         """Return the last index before a deployment, and before the new services with which it began."""

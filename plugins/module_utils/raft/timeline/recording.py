@@ -26,6 +26,7 @@ _RUNNING = 512
 _COMPLETE = 576
 _FAILED = 704
 _REJECTED = 768
+_PAUSED = 2
 
 
 @dataclasses.dataclass
@@ -39,6 +40,7 @@ class TimedSpec:
     spec_version: int
     until: int = NEVER  #: index of the entry that changed or removed it
     until_time: int = 0
+    has_failed: bool = False  #: whether its update was paused when the log began
 
     @property
     def stack(self) -> str:
@@ -125,6 +127,7 @@ class Timeline:
             # A user's update clears UpdateStatus, and Swarm's own updates set it.
             if action != "update" or 5 in message.last:
                 version.index = BEFORE_LOG
+                version.has_failed = message.part(5).integer(1) == _PAUSED
                 version.time = message.part(5).part(2).integer(1) or message.part(2).part(3).integer(1)
             if 6 in message.last:
                 previous = _service_fields(message.part(6))
@@ -143,7 +146,8 @@ class Timeline:
     def _record_task(self, index: int, action: str, message: Region) -> None:
         tasks = self.tasks[message.part(4).text()]
         task_id = message.part(1).text()
-        if task_id not in tasks:
+        is_new = task_id not in tasks
+        if is_new:
             position = message.integer(5) or message.part(6).text()
             created = index if action == "create" else None
             tasks[task_id] = TaskLife(
@@ -154,13 +158,14 @@ class Timeline:
             return
         status = message.part(9)
         state = status.integer(2)
-        reported = status.part(9).integer(1) or status.part(1).integer(1)  # applied_at, else the clock of its node
+        # For a state from before this entry: when a manager applied it, else the clock of the task's node.
+        reported = status.part(8).integer(1) or status.part(1).integer(1)
         if state == _RUNNING and task.started == NEVER:
-            task.started = BEFORE_LOG if task.created is None else index
-            task.started_time = reported
+            task.started = BEFORE_LOG if is_new else index
+            task.started_time = reported if is_new else self.time
         if state > _RUNNING or message.integer(10) > _COMPLETE or action == "remove":
             task.ended = index
-            task.ended_time = reported if state > _RUNNING else self.time
+            task.ended_time = reported if is_new and state > _RUNNING else self.time
             task.has_exited = state in (_COMPLETE, _FAILED)
             task.has_failed = state in (_FAILED, _REJECTED) and task.started == NEVER
             task.is_complete = state == _COMPLETE

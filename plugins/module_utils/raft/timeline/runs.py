@@ -9,7 +9,7 @@ import collections
 import dataclasses
 import typing as t
 
-from .recording import NEVER, PREVIOUS, TaskLife, TimedSpec, Timeline
+from .recording import BEFORE_LOG, NEVER, PREVIOUS, TaskLife, TimedSpec, Timeline
 
 #: Seconds for which a task must run. After crashes it must also outlive the quickest of them twice, up to _CERTAIN.
 _PROBATION = 10
@@ -34,10 +34,11 @@ class _Stint:
     seconds: int
     until: int
     until_time: int
+    is_own: bool  #: whether it was made from this version, which is only known as a previous spec
 
     @property
     def has_crashed(self) -> bool:
-        return (self.task.has_exited or self.task.has_failed) and self.task.ended <= self.until
+        return (self.task.has_exited or self.task.has_failed) and (self.is_own or self.task.ended <= self.until)
 
 
 def good_runs(timeline: Timeline, name: str, now: int) -> list[GoodRun]:
@@ -65,6 +66,11 @@ def good_runs(timeline: Timeline, name: str, now: int) -> list[GoodRun]:
     return runs
 
 
+def has_crashed(timeline: Timeline, version: TimedSpec, now: int) -> bool:
+    """Whether the log has a failed task of a version."""
+    return any(part.has_crashed for part in _served(timeline, version, now))
+
+
 def _is_job(version: TimedSpec) -> bool:
     """Whether an exit with status 0 can be a success: Swarm does not restart the task, or only after a long delay."""
     fields = version.fields
@@ -77,10 +83,13 @@ def _is_job(version: TimedSpec) -> bool:
 def _served(timeline: Timeline, version: TimedSpec, now: int) -> t.Iterator[_Stint]:
     """Yield the tasks of a version: those that it has created, and older ones until it creates their successors."""
 
+    versions = timeline.versions[str(version.fields["name"])]
+    first_indexes = {older.spec_version: older.index for older in versions if older.index <= BEFORE_LOG}
+
     def created(task: TaskLife) -> int:
         if task.created is not None:
             return task.created
-        return version.index if task.spec_version == version.spec_version else PREVIOUS - 1
+        return first_indexes.get(task.spec_version, PREVIOUS - 1)
 
     by_position = collections.defaultdict(list)
     for task in timeline.tasks[version.service_id].values():
@@ -97,13 +106,12 @@ def _served(timeline: Timeline, version: TimedSpec, now: int) -> t.Iterator[_Sti
             until, until_time = min(ends)
             until_time = now if until == NEVER else until_time
             seconds = until_time - max(task.started_time, version.time) if task.started < until else 0
-            yield _Stint(task, max(0, seconds), until, until_time)
+            yield _Stint(task, max(0, seconds), until, until_time, created(task) == version.index == PREVIOUS)
 
 
 def _run_of(timeline: Timeline, version: TimedSpec, good: list[_Stint], now: int) -> GoodRun | None:
     """Return the run that these good tasks make; None if they are too few, or if a secret or config was missing."""
-    references = [found for found in timeline.references(version).values() if found]
-    if any(found.removed <= version.index for found in references):
+    if any(found is None or found.removed <= version.index for found in timeline.references(version).values()):
         return None
     last: dict[int | str, tuple[int, int]] = {}
     for part in good:

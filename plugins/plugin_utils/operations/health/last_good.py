@@ -6,18 +6,22 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 from ....module_utils import say
+from ....module_utils.moment import moment, moment_text
 from ....module_utils.raft.specs import Hidden
 from ....module_utils.raft.timeline.earlier_state import EarlierState
 from ....module_utils.results.history import HistoryResult
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.swarms import limited_to
+from ...stores.archives.archive_search import variables_for
 from ...stores.points.point.manifest import created_of
 from ...swarm.applications.earlier_states import describe, return_command
 from ...swarm.applications.tasks import BELOW_REPLICAS
 from ...swarm.health.finding import SEVERITIES, Finding
 from ...swarm.health.result import SwarmHealth, hosts_in
+from ...swarm.repair.advice import Archive, newest_of
 
 #: The findings about a service that a deployment can cause.
 _SICK = (
@@ -42,7 +46,9 @@ def _question(finding: Finding) -> str:
     return finding.object if finding.id in _SICK else ""
 
 
-def explained(swarm: SwarmHealth, log: Outcome[HistoryResult], *, is_alone: bool) -> SwarmHealth:
+def explained(
+    swarm: SwarmHealth, log: Outcome[HistoryResult], archives: t.Sequence[Archive], *, is_alone: bool
+) -> SwarmHealth:
     """Return a swarm's health with the last good state in the first finding of each sick service.
 
     A service that has left its data gets only the way back to that data, because its later states ran without it.
@@ -59,7 +65,7 @@ def explained(swarm: SwarmHealth, log: Outcome[HistoryResult], *, is_alone: bool
         seen.add(finding.object)
         revised = finding
         if state := states.get(asked.get(finding.object, finding.object)):
-            revised = _with_state(swarm, finding, state, is_alone=is_alone)
+            revised = _with_state(swarm, finding, state, archives, is_alone=is_alone)
         elif log.value is None:
             what = say.text(t"{finding.what}. Its earlier state is unknown ({log.cause})")
             revised = dataclasses.replace(finding, what=what)
@@ -80,7 +86,9 @@ def _deferring(finding: Finding, undoing: Finding | None) -> Finding:
     return finding
 
 
-def _with_state(swarm: SwarmHealth, finding: Finding, state: EarlierState, *, is_alone: bool) -> Finding:
+def _with_state(
+    swarm: SwarmHealth, finding: Finding, state: EarlierState, archives: t.Sequence[Archive], *, is_alone: bool
+) -> Finding:
     if not state.differences:
         what = say.text(t"{finding.what}. No deployment explains this: nothing has changed since it last ran")
         return dataclasses.replace(finding, what=what)
@@ -92,9 +100,10 @@ def _with_state(swarm: SwarmHealth, finding: Finding, state: EarlierState, *, is
         when = f"Its last good state ended at {state.time}. Changed since"
     what = say.text(t"{finding.what}. {when}: {describe(state, finding.object)}")
     steps = _label_steps(state)
-    if command := state.objects and _command(swarm, state):
+    if command := state.objects and _command(swarm, state, archives):
         command = command if is_alone else limited_to(hosts_in(swarm), command)
-        steps.append(say.text(t"{'Then' if steps else 'To'} return to that state: {command}"))
+        goal = "that state" if state.at else "the last backup before that"
+        steps.append(say.text(t"{'Then' if steps else 'To'} return to {goal}: {command}"))
     if not steps:
         return dataclasses.replace(finding, what=what)
     remedy = say.text(t"{say.join('. ', steps)}. If the change was intended: {finding.remedy}")
@@ -114,9 +123,15 @@ def _label_steps(state: EarlierState) -> list[str]:
     return ["To put the labels back: " + say.command(" && ".join("{}" for dummy in commands), *commands)]
 
 
-def _command(swarm: SwarmHealth, state: EarlierState) -> str:
+def _command(swarm: SwarmHealth, state: EarlierState, archives: t.Iterable[Archive]) -> str:
     """Return the command that returns to a state: from the log, else from the newest backup before its end. Empty without one."""
     if state.at:
         return return_command(state)
     point = swarm.data.archive_point if swarm.data else ""
-    return return_command(state, point) if point and created_of(point) < state.time else ""
+    archive = newest_of((archive for archive in archives if archive.manifest.created < state.time), swarm.cluster_id)
+    if point and (archive.manifest.created if archive else "") < created_of(point) < state.time:
+        return return_command(state, bring_back_at=point)
+    if archive:
+        return return_command(state, bring_back_at="latest", **variables_for(archive.path, archive.host))
+    # bring_back takes the newest recovery point before a time that the log does not reach.
+    return return_command(state, bring_back_at=moment_text(moment(state.time) - 1)) if point else ""

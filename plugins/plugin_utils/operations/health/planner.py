@@ -41,7 +41,7 @@ from ...swarm.health.result import HealthResult, HealthStats, StrayHost, SwarmHe
 from ...swarm.repair.advice import CHECK_MOUNT
 from ...swarm.repair.choice import swarm_of
 from . import last_good
-from .archives import listed_archives
+from .archives import listed_archives, stored_archives
 from .assessment import assess
 from .checks.network import check_ports
 from .commands import rejoin_command
@@ -247,7 +247,7 @@ def judge_data(play: Play) -> HealthResult:
     return _result(play, list(swarms.values()), result.others, result.unsettled)
 
 
-@PLANNER.phase(required=["health_result", "__health_history"])
+@PLANNER.phase(required=["health_result", "__health_history", "__health_archives"])
 def judge_history(play: Play) -> HealthResult:
     """Add the last good state of each sick service to its finding."""
     result = play.required("result", HealthResult)
@@ -255,7 +255,7 @@ def judge_history(play: Play) -> HealthResult:
     for swarm in result.swarms:
         if swarm.host in result.sick_services:
             log = play.outcome("history", HistoryResult, swarm.host)
-            swarm = last_good.explained(swarm, log, is_alone=len(result.swarms) == 1)
+            swarm = last_good.explained(swarm, log, stored_archives(play), is_alone=len(result.swarms) == 1)
         swarms.append(swarm)
     return dataclasses.replace(result, swarms=swarms)
 

@@ -11,9 +11,9 @@ from ....module_utils.raft.timeline.earlier_state import EarlierState, StateDiff
 _MOST_DIFFERENCES = 12
 
 
-def return_command(state: EarlierState, at: str = "") -> str:
-    """Return the command that brings the objects back from the raft log, or from the recovery point `at`."""
-    return say.playbook("bring_back", {"bring_back": state.objects, "bring_back_at": at or state.at})
+def return_command(state: EarlierState, **source: str) -> str:
+    """Return the command that brings the objects back from the raft log, or from the backup that these variables name."""
+    return say.playbook("bring_back", {"bring_back": state.objects, "bring_back_at": state.at, **source})
 
 
 def describe(state: EarlierState, subject: str = "") -> str:

@@ -23,6 +23,7 @@ CHECKS = (
     network.check_subnets,
     sick_services.check_covered_mounts,
     sick_services.check_crashes,
+    sick_services.check_references,
     sick_services.check_revived_containers,
     sick_services.check_updates,
     sick_services.check_volume_options,
@@ -129,3 +130,9 @@ def test_tasks_that_exit_cleanly_when_their_health_check_fails(facts):
         add_task(facts, name, "complete")
         facts["symptoms"]["crashes"].append({"task": name, "started": LATE, "status": 0, "out_of_memory": False})
     assert findings(facts) == ["tasks_keep_crashing"]
+
+
+def test_a_removed_secret_is_reported_while_the_task_runs(facts):
+    (service,) = facts["workloads"]["services"]
+    facts["symptoms"]["missing_references"] = {service["ID"]: ["secret pw"], "removed-meanwhile": ["secret pw"]}
+    assert findings(facts) == ["reference_missing"]

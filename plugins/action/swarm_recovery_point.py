@@ -69,6 +69,7 @@ ARGUMENTS: Json = {
         ],
     },
     "ids": {"type": "list", "elements": "str", "default": []},
+    "point": {"type": "str", "default": ""},
     "with_retired": {"type": "bool", "default": False},
     "requested": {"type": "list", "elements": "str", "default": []},
     "resumed": {"type": "dict", "default": {}},
@@ -104,7 +105,7 @@ class ActionModule(ActionBase):
             if args["step"] == "review":
                 return dict(encode(review_setup(settings, check_mode=self._task.check_mode)))
             catalog = Catalog(
-                _repository_for(args["step"], settings), needs_all_points=_needs_all_points(args["step"], settings)
+                _repository_for(args["step"], settings), needs_all_points=_needs_all_points(args, settings)
             )
             for warning in () if self._task.check_mode else catalog.tidy():
                 self._display.warning(str(printable(warning)))
@@ -119,7 +120,7 @@ class ActionModule(ActionBase):
     def _run_step(self, catalog: Catalog, args: Json, settings: Settings) -> object:
         step = args["step"]
         check_mode = self._task.check_mode
-        wanted = settings.get("swarm_recovery_point") or "latest"
+        wanted = _wanted_point(args, settings)
         named = settings.get("swarm_archive_cluster_id")
         cluster_ids = [named] if named else args["cluster_ids"]
         if step == "prepare":
@@ -170,10 +171,14 @@ def _repository_for(step: str, settings: Settings) -> Repository:
     return repository
 
 
-def _needs_all_points(step: str, settings: Settings) -> bool:
+def _wanted_point(args: Json, settings: Settings) -> t.Any:
+    return args["point"] or settings.get("swarm_recovery_point") or "latest"
+
+
+def _needs_all_points(args: Json, settings: Settings) -> bool:
     """Whether a step must read every recovery point. Overlooking one would choose older data, or drop verification results."""
-    is_choice = step in ("read", "read_each") and not is_id(settings.get("swarm_recovery_point") or "latest")
-    return is_choice or step == "record"
+    is_choice = args["step"] in ("read", "read_each") and not is_id(_wanted_point(args, settings))
+    return is_choice or args["step"] == "record"
 
 
 def _known_places(args: Json, settings: Settings) -> set[str]:

@@ -12,8 +12,8 @@ version_added: 0.1.0
 description:
   - Recreates removed objects, including secret values, from this manager's raft log or from an archive. Missing secrets, configs
     and networks that a service needs are recreated too.
-  - Existing objects are not changed, except that a service given by its full name in O(objects) is reverted to its version in
-    O(archive).
+  - With O(at), services are also reverted. Without it, only a service given by its full name in O(objects) is reverted, to its
+    version in O(archive).
   - References by ID resolve to the object that now has the same name. Constraints on a node with a new ID are matched by host
     name.
   - A task with a local volume or a writable bind mount starts on the node that has its data. Its service has temporary
@@ -43,6 +43,36 @@ options:
     type: list
     elements: str
     required: true
+  at:
+    description:
+      - Return the objects to their state at a time, a log index, C(before:KIND/NAME), or V(latest) for the end of the log.
+      - Nodes get back the labels that the constraints need. A secret or config whose name has another value gets a new name.
+    type: str
+    version_added: 2.0.0
+  step:
+    description:
+      - With O(at), V(survey) only finds the point, and V(stop) only stops the services that use O(restored), and those in O(stop).
+    type: str
+    choices: [all, survey, stop]
+    default: all
+    version_added: 2.0.0
+  stop:
+    description: Services that may be stopped if they are in the way. Check mode lists them in RV(in_the_way) and does not fail.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
+  allow_older_image:
+    description: Run a former image on data that another has used since. Check mode lists it in RV(newer_data) and does not fail.
+    type: bool
+    default: false
+    version_added: 2.0.0
+  restored:
+    description: The volumes and paths that get their content from a backup, as the services name them.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
   archive:
     description: Archive to read instead of this manager's log.
     type: path
@@ -156,6 +186,11 @@ objects:
       type: bool
       version_added: 1.2.0
     stops_first: {description: Whether all tasks of a service stop before the new ones start., type: bool}
+    left_data:
+      description: The volumes and paths that a reverted service no longer mounts. They keep their content.
+      type: list
+      elements: str
+      version_added: 2.0.0
 left_out:
   description: Requested objects that are not created or started.
   returned: success
@@ -183,11 +218,86 @@ resumed_nodes:
   type: list
   elements: str
 lacking_tasks:
-  description: The names of the requested services that were already back, and lacked running tasks although they should work.
+  description: The names of the requested services that existed, and lacked running tasks although they should work.
   returned: success
   type: list
   elements: str
   version_added: 1.4.0
+still_missing:
+  description: The requested stacks whose last removed service is left out.
+  returned: success
+  type: list
+  elements: str
+  version_added: 2.0.0
+detached:
+  description: The services that are not changed, and still refer to the former ID of a requested object.
+  returned: success
+  type: list
+  elements: str
+  version_added: 2.0.0
+in_the_way:
+  description: The services that have to stop first.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 2.0.0
+  contains:
+    name: {description: Its name., type: str}
+    reasons: {description: Why it is in the way., type: list, elements: str}
+    ports: {description: The published ports that it gives up., type: list, elements: str}
+    returns: {description: "Whether it is reverted itself, and starts again.", type: bool}
+newer_data:
+  description: The data on which another image has run since the version to which its service returns.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 2.0.0
+  contains:
+    service: {description: The name of the service., type: str}
+    kind: {description: V(volume) or V(bind mount)., type: str}
+    source: {description: Its name or path., type: str}
+    image: {description: The other image., type: str}
+    former_image: {description: The image to which the service returns., type: str}
+    since: {description: A time up to which no other image has used the data., type: str}
+    is_working: {description: Whether the service works now., type: bool}
+labels:
+  description: The node labels that are put back.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 2.0.0
+  contains:
+    node: {description: The host name., type: str}
+    label: {description: The name of the label., type: str}
+    value: {description: Its former value. Null if the node did not have it., type: str}
+    affected: {description: What this means for other services., type: list, elements: str}
+point_index:
+  description: The index of the last log entry that counts.
+  returned: with O(at)
+  type: int
+  version_added: 2.0.0
+point_time:
+  description: The time of the last change up to that entry.
+  returned: with O(at)
+  type: str
+  version_added: 2.0.0
+services:
+  description: The names of the requested services at that point.
+  returned: with O(at)
+  type: list
+  elements: str
+  version_added: 2.0.0
+sources:
+  description: The volumes and paths that they mounted.
+  returned: with O(at)
+  type: list
+  elements: str
+  version_added: 2.0.0
+data_users:
+  description: The ID of each service that has to stop before O(restored) is restored, by name.
+  returned: success
+  type: dict
+  version_added: 2.0.0
 source_cluster_id:
   description: The ID of the swarm from which the objects come.
   returned: success
@@ -212,12 +322,19 @@ import typing as t
 
 from ..module_utils.argspec import DAEMON, DOCKER, ESCROW, UNLOCK_KEYS, VOLUMES, WAIT
 from ..module_utils.engine.services.host_storage import HOST_STORAGE
-from ..module_utils.module import run
+from ..module_utils.module import Host, run
 from ..module_utils.operations.objects.bring_back import BringBack
 from ..module_utils.operations.objects.replay import Replay
+from ..module_utils.operations.objects.revert import Revert
+from ..module_utils.results.bring_back import SuccessPart
 
 ARGUMENTS: dict[str, t.Any] = {
     "objects": {"type": "list", "elements": "str", "required": True},
+    "at": {"type": "str"},
+    "step": {"type": "str", "choices": ["all", "survey", "stop"], "default": "all"},
+    "stop": {"type": "list", "elements": "str", "default": []},
+    "allow_older_image": {"type": "bool", "default": False},
+    "restored": {"type": "list", "elements": "str", "default": []},
     "archive": {"type": "path"},
     "archive_name": {"type": "str"},
     "allow_other_swarm": {"type": "bool", "default": False},
@@ -230,11 +347,20 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
+def bring_back(host: Host) -> SuccessPart:
+    if host.params["everything"]:
+        return Replay(host).run()
+    if not host.params["at"] and host.params["step"] == "all":
+        return BringBack(host).run()
+    revert = Revert(host)
+    return {"all": revert.run, "survey": revert.survey, "stop": revert.stop_users}[host.params["step"]]()
+
+
 def main() -> None:
     run(
-        lambda host: (Replay if host.params["everything"] else BringBack)(host).run(),
+        bring_back,
         {**DOCKER, **DAEMON, **ESCROW, **UNLOCK_KEYS, **VOLUMES, **WAIT, **ARGUMENTS},
-        required_if=[("everything", True, ["archive"])],
+        required_if=[("everything", True, ["archive"]), ("step", "survey", ["at"]), ("step", "stop", ["at"])],
     )
 
 

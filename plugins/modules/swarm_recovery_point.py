@@ -57,6 +57,11 @@ options:
     description: For V(read), the ID of the point from which an unfinished restore has taken each copy, by its lineage.
     type: dict
     default: {}
+  point:
+    description: The point to read instead of C(swarm_recovery_point), in the same forms.
+    type: str
+    default: ""
+    version_added: 2.0.0
   with_retired:
     description: With V(read), also take the newest copies of data that the swarm no longer has or needs.
     type: bool

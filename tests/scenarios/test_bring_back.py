@@ -101,5 +101,5 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     assert "in Mode.Replicated.Replicas, TaskTemplate.ContainerSpec.Env" in asked.stdout
     assert specs(manager) != before
     done = playbook(lab, "bring_back", {**confirmed, **there})
-    assert done.told("Report what was created")[1:] == ["service shop_web: reverted to the archived version"]
+    assert done.told("Report what was created")[1:] == ["service shop_web: reverted to its former version"]
     assert (specs(manager), running(manager)) == (before, {"shop_api": 1, "shop_web": 2})

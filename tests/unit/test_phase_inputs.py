@@ -16,14 +16,13 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.p
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import ROLES
 from ansible_collections.quorate.swarm.tests.unit.role_flow import PlannerCall, ignored_failures, planner_calls
 
-#: bring_back shares its tasks with replay, but its plan never asks for data to be restored.
-NEVER_RUN = {("bring_back", "data_restored")}
-ONLY_FOR_REPLAY = ("__swarm_specs", "__swarm_data_checked", "__swarm_data_restored")
+#: bring_back shares its tasks with replay, but its plan never asks for the specs of an archive.
+ONLY_FOR_REPLAY = ("__swarm_specs",)
 
 
 @functools.cache
 def calls() -> list[PlannerCall]:
-    return [call for call in planner_calls() if (call.operation, call.phase) not in NEVER_RUN]
+    return list(planner_calls())
 
 
 def test_the_calls_in_shared_files_are_found() -> None:
@@ -77,5 +76,5 @@ def test_a_result_whose_failure_is_ignored_is_read_later() -> None:
 def is_input(result: str, later: list[PlannerCall]) -> bool:
     if result.endswith("_delegated"):  # it reaches the planner as part of the result that it is named after
         return True
-    phases = (find_phase(call.operation, call.phase) for call in later if (call.operation, call.phase) not in NEVER_RUN)
+    phases = (find_phase(call.operation, call.phase) for call in later)
     return any(result in phase.inputs for phase in phases)

@@ -119,8 +119,17 @@ def actions_of(request: Region) -> t.Iterator[tuple[str, str, Region]]:
 
 def creation(kind: str, written: bytes) -> bytes:
     """Return the InternalRaftRequest that creates an object, given as its message."""
+    return _request(1, kind, written)
+
+
+def removal(kind: str, object_id: str) -> bytes:
+    """Return the InternalRaftRequest that removes an object."""
+    return _request(3, kind, message((1, object_id.encode())))
+
+
+def _request(action: int, kind: str, written: bytes) -> bytes:
     number = next(number for number, name in _IN_ACTION.items() if name == kind)
-    return message((1, 1), (2, message((1, 1), (number, written))))
+    return message((1, 1), (2, message((1, action), (number, written))))
 
 
 def _message(value: int | Region) -> Region:

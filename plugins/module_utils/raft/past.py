@@ -13,13 +13,16 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
+from ..encoding import Json
 from .editor.cut import cut
 from .history import STACK, committed_entries
-from .objects import actions_of, creation, time_of
+from .lookup import writes_until
+from .objects import actions_of, creation, removal, time_of
 from .protobuf import Region
 from .seal import DecryptionFailed, RaftKeys, require_library
 from .snapshot import messages_in, newest_snapshot
 from .specs import Hidden, fields_of
+from .workloads import api_node
 
 #: What can be created again, in the order in which it has to be.
 KINDS = ("networks", "secrets", "configs", "services")
@@ -83,13 +86,9 @@ def past_objects(state_dir: Path, keys: RaftKeys, with_message: t.Callable[[str,
     dated = Region.of(b"")  # the last object in the log that has a time: a removal has none
 
     def take(kind: str, written: Region, *, changed: int = 0, removed: int = 0) -> None:
-        annotations = written.part(3).part(1)
         own = written.part(1).text()
-        labels = {label.part(1).text(): label.part(2).text() for label in annotations.parts(2)}
-        whole = written.octets() if with_message(kind, own) else b""
-        stack = labels.get(STACK, "")
         time = max(time_of(written), time_of(dated)) if removed else time_of(written)
-        found[own] = PastObject(kind, own, annotations.part(1).text(), stack, changed, removed, time, whole)
+        found[own] = _past_object(kind, written, changed, removed, time, with_message(kind, own))
 
     snapshot = newest_snapshot(state_dir)
     for kind, written in messages_in(snapshot, keys):
@@ -115,7 +114,50 @@ def past_objects(state_dir: Path, keys: RaftKeys, with_message: t.Callable[[str,
     return found
 
 
-def put_back(state_dir: Path, keys: RaftKeys, objects: t.Iterable[PastObject]) -> None:
-    """Recreate removed objects in a copy of a state directory, by appending entries to its log."""
-    added = [keys.seal(creation(found.kind, found.message)) for found in objects]
+def _past_object(kind: str, written: Region, changed: int, removed: int, time: str, is_whole: bool) -> PastObject:
+    annotations = written.part(3).part(1)
+    labels = {label.part(1).text(): label.part(2).text() for label in annotations.parts(2)}
+    whole = written.octets() if is_whole else b""
+    name = annotations.part(1).text()
+    return PastObject(kind, written.part(1).text(), name, labels.get(STACK, ""), changed, removed, time, whole)
+
+
+@dataclasses.dataclass
+class PastState:
+    """A swarm after one entry of its log.
+
+    Attributes:
+        objects: By ID, with those that were removed before.
+        nodes: By ID, in the form of the Engine API.
+        unknown: The IDs of the services of which the store has only a later version.
+    """
+
+    objects: dict[str, PastObject] = dataclasses.field(default_factory=dict)
+    nodes: dict[str, Json] = dataclasses.field(default_factory=dict)
+    unknown: set[str] = dataclasses.field(default_factory=set)
+
+
+def state_at(state_dir: Path, keys: RaftKeys, last: int, with_message: t.Callable[[str, str], bool]) -> PastState:
+    """Read the objects and nodes as they were after the entry `last`; see past_objects(). Raises Refused if the log lacks it."""
+    state = PastState()
+    nodes = {}
+    for index, action, kind, written in writes_until(state_dir, keys, last):
+        own = written.part(1).text()
+        if kind == "nodes" and action != "unknown":
+            nodes[own] = b"" if action == "remove" else written.octets()
+        elif kind in KINDS:
+            removed = index if action == "remove" else 0
+            state.objects[own] = _past_object(kind, written, index, removed, time_of(written), with_message(kind, own))
+            if (kind, action) == ("services", "unknown"):  # an update changes only the labels of the other kinds
+                state.unknown.add(own)
+    state.nodes = {own: api_node(Region.of(whole)) for own, whole in nodes.items() if whole}
+    return state
+
+
+def put_back(
+    state_dir: Path, keys: RaftKeys, objects: t.Iterable[PastObject], replaced: t.Iterable[PastObject] = ()
+) -> None:
+    """Recreate objects in a copy of a state directory, in place of those `replaced`, by appending entries to its log."""
+    added = [keys.seal(removal(found.kind, found.id)) for found in replaced]
+    added += [keys.seal(creation(found.kind, found.message)) for found in objects]
     cut(state_dir, None, added=added)

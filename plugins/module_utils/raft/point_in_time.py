@@ -43,8 +43,12 @@ class LogEntry:
     changes: tuple[StoreChange, ...] = ()  #: the creations and removals of objects other than tasks
 
 
-def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None = None) -> LogPoint:
+def find_point(
+    state_dir: Path, keys: RaftKeys, at: str, *, created: str | None = None, is_cut: bool = True
+) -> LogPoint:
     """Find the log entry to which `at` rolls back an archive that was made at the time `created`.
+
+    Without `is_cut` the log is only read, so the entry may be older than the oldest snapshot.
 
     Raises:
         Refused: It cannot be parsed, or the log does not cover it.
@@ -60,7 +64,7 @@ def find_point(state_dir: Path, keys: RaftKeys, at: str, *, created: str | None 
         raise Refused(attempted, error.cause, _FORMS) from None
     if created and time > created:
         raise Refused(attempted, f"the archive was made earlier, at {created}", "Use a newer archive")
-    return point_at_time(list(_read_log(state_dir, keys)), time, first=reach(state_dir)[0])
+    return point_at_time(list(_read_log(state_dir, keys)), time, first=reach(state_dir)[0] if is_cut else 0)
 
 
 def _index_given(state_dir: Path, keys: RaftKeys, at: str) -> int | None:

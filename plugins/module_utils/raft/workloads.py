@@ -122,8 +122,12 @@ def _container(container: Region) -> Json:
         "Command": first_word(container, 3),
         "Args": first_word(container, 4),
         "Healthcheck": {"Test": first_word(container.part(16), 1)},
-        "Mounts": [_mount(mount) for mount in container.parts(8)],
+        "Mounts": api_mounts(container),
     }
+
+
+def api_mounts(container: Region) -> list[Json]:
+    return [_mount(mount) for mount in container.parts(8)]
 
 
 def _port(port: Region) -> Json:

@@ -35,6 +35,7 @@ class ObjectOutcome(SwarmObject):
     stops_first: bool = False
     was_failing: bool = False  #: whether the service did not work before either, and is not waited for
     runs_early: bool = False  #: whether it is a periodic job, which Swarm runs as soon as it has tasks
+    left_data: list[str] = dataclasses.field(default_factory=list)  #: what it has written to, and no longer mounts
 
 
 @dataclasses.dataclass
@@ -47,6 +48,47 @@ class ReplayedNode:
     name: str
     exists: bool
     changes: list[str]
+
+
+@dataclasses.dataclass
+class Rival:
+    """A live service that has to stop, because it is in the way of a returning one."""
+
+    name: str
+    reasons: list[str] = dataclasses.field(default_factory=list)  #: clauses
+    ports: list[str] = dataclasses.field(default_factory=list)  #: those that it gives up, as NUMBER/PROTOCOL
+    returns: bool = False  #: whether it is reverted itself, and so starts again
+
+
+@dataclasses.dataclass
+class NewerData:
+    """Data on which another image has run since the version to which its service returns."""
+
+    service: str
+    kind: str
+    source: str
+    image: str
+    former_image: str
+    since: str  #: up to this time, no other image has used it
+    is_working: bool = False  #: whether the service works with the other image now
+
+
+@dataclasses.dataclass
+class RestoredLabel:
+    node: str  #: host name
+    label: str
+    value: str | None  #: None if the node did not have it
+    affected: list[str] = dataclasses.field(default_factory=list)  #: clauses on other services
+
+
+@dataclasses.dataclass
+class PointPart:
+    """The fields that are known once the point in time has been found."""
+
+    point_index: int = 0
+    point_time: str = ""
+    services: list[str] = dataclasses.field(default_factory=list)  #: the names of those requested
+    sources: list[str] = dataclasses.field(default_factory=list)  #: the volumes and paths that they mounted then
 
 
 @dataclasses.dataclass
@@ -65,6 +107,12 @@ class SelectionPart:
     replaced: list[SwarmObject] = dataclasses.field(default_factory=list)
     resumed_nodes: list[str] = dataclasses.field(default_factory=list)
     lacking_tasks: list[str] = dataclasses.field(default_factory=list)
+    still_missing: list[str] = dataclasses.field(default_factory=list)
+    detached: list[str] = dataclasses.field(default_factory=list)
+    in_the_way: list[Rival] = dataclasses.field(default_factory=list)
+    newer_data: list[NewerData] = dataclasses.field(default_factory=list)
+    data_users: dict[str, str] = dataclasses.field(default_factory=dict)
+    labels: list[RestoredLabel] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass
@@ -81,5 +129,5 @@ class SuccessPart:
 
 
 @dataclasses.dataclass
-class BringBackResult(SourcePart, SelectionPart, SettingsPart, SuccessPart):
+class BringBackResult(SourcePart, PointPart, SelectionPart, SettingsPart, SuccessPart):
     """The complete result of swarm_bring_back."""

@@ -5,7 +5,8 @@ argument_specs:
     description:
       - Recreates removed objects and their missing secrets, configs and networks from a manager's raft log or from
         C(swarm_archive).
-      - Existing objects are not changed, except that a service given by its full name is reverted to the archive.
+      - With O(bring_back_at), it also reverts services, and restores lost data from a recovery point. Without it,
+        only a service given by its full name is reverted, to the archive.
       - Run it on all hosts of one swarm. It only prints the plan unless O(bring_back_confirmed=true).
     options:
       bring_back:
@@ -17,10 +18,21 @@ argument_specs:
         required: true
       bring_back_at:
         description:
-          - Return the objects to their state at a time, a log index, C(before:KIND/NAME) or a recovery point's ID.
+          - Return to the state at a time, a log index, C(before:KIND/NAME) or a recovery point's ID.
           - This also reverts services that have changed since.
-        type: str
+        type: raw
         default: ""
+        version_added: 2.0.0
+      bring_back_stop:
+        description: Services that may be stopped if they are in the way. The plan names them.
+        type: list
+        elements: str
+        default: []
+        version_added: 2.0.0
+      bring_back_allow_older_image:
+        description: Run a former image on data that another image has used since.
+        type: bool
+        default: false
         version_added: 2.0.0
       bring_back_allow_other_swarm:
         description: Accept an archive of another swarm, and copy its objects and secret values into this one.

@@ -10,6 +10,9 @@
     __swarm_operation: bring_back
     __swarm_creation:
       objects: "{{ lookup('quorate.swarm.setting', 'bring_back') }}"
+      at: "{{ lookup('quorate.swarm.setting', 'bring_back_at') }}"
+      stop: "{{ lookup('quorate.swarm.setting', 'bring_back_stop') }}"
+      allow_older_image: "{{ lookup('quorate.swarm.setting', 'bring_back_allow_older_image') }}"
       allow_other_swarm: "{{ lookup('quorate.swarm.setting', 'bring_back_allow_other_swarm') }}"
 
 - name: Check the applications

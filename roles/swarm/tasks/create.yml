@@ -36,6 +36,10 @@
         - inventory_hostname == __swarm_chosen.host
         - __swarm_chosen.has_archive
 
+    - name: Find the point in time, and the backups of its data
+      ansible.builtin.include_tasks: point.yml
+      when: __swarm_chosen.at | length > 0
+
     - name: Read where the archived services have their data
       quorate.swarm.swarm_backup_info:
         archive: "{{ __swarm_archive_here.path }}"
@@ -59,6 +63,10 @@
         <<: &create
           objects: "{{ __swarm_creation.objects }}"
           everything: "{{ __swarm_creation.everything | default(false) }}"
+          at: "{{ __swarm_plan.at or omit }}"
+          stop: "{{ __swarm_creation.stop | default([]) }}"
+          allow_older_image: "{{ __swarm_creation.allow_older_image | default(false) }}"
+          restored: "{{ __swarm_plan.restored }}"
           start: "{{ __swarm_creation.start | default(true) }}"
           nodes: "{{ __swarm_plan.nodes }}"
           archive: "{{ __swarm_archive_here.path if __swarm_plan.has_archive else omit }}"
@@ -79,6 +87,8 @@
       ansible.builtin.include_tasks: data/check.yml
       vars:
         __swarm_data_plan: "{{ __swarm_plan.data }}"
+        __swarm_data_existing: "{{ 'set_aside' if __swarm_plan.restored else 'keep' }}"
+        __swarm_data_users: "{{ (hostvars[__swarm_plan.host].__swarm_found.data_users | default({})).values() | list }}"
       when: __swarm_plan.data.hosts | length > 0
 
     - name: Report what would be created, and check that it was confirmed
@@ -88,9 +98,20 @@
       register: __swarm_asked
       run_once: true
 
+    - name: Stop the services that use the data
+      quorate.swarm.swarm_bring_back:
+        <<: *create
+        step: stop
+      any_errors_fatal: true
+      when:
+        - inventory_hostname == __swarm_plan.host
+        - __swarm_asked.restore_data
+        - __swarm_found.data_users | default({}) | length > 0
+
     - name: Restore the data before any task starts
       ansible.builtin.include_tasks: data/restore.yml
       vars:
+        __swarm_data_existing: "{{ 'set_aside' if __swarm_plan.restored else 'keep' }}"
         __swarm_data_plan: "{{ __swarm_plan.data }}"
       when: __swarm_asked.restore_data
 
@@ -122,5 +143,5 @@
       vars:
         __swarm_brought_to: "{{ __swarm_chosen.host }}"
         __swarm_archive_here: "{{ hostvars[__swarm_chosen.host].__swarm_archive_here | default({}) }}"
-      when: __swarm_chosen.has_archive
+      when: __swarm_chosen.has_archive or __swarm_chosen.at | length > 0
       run_once: true

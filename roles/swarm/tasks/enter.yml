@@ -39,6 +39,7 @@
     __swarm_data_checked: *none
     __swarm_data_outcome: *none
     __swarm_hosts: *none
+    __swarm_in_point: *none
     __swarm_joined: *none
     __swarm_late_outcome: *none
     __swarm_listed: *none
@@ -48,6 +49,8 @@
     __swarm_released: *none
     __swarm_replaced: *none
     __swarm_returning: *none
+    __swarm_surveyed: *none
+    __swarm_way_back: *none
     __swarm_archive_here: *none
     __swarm_copies_made: *none
     __swarm_copies_taken: *none

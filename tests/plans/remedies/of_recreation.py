@@ -61,10 +61,12 @@ def finished_job(user, words):
     follow_left_out(user, words, "finished", "bring_back", bring_back="service/web")
 
 
-@remedy(RECREATION, "because it was not removed together with its stack")
-def removed_earlier(user, words):
+@remedy(BRING_BACK, "To see why")
+def service_that_is_there_and_sick(user, words):
     archived_swarm(user)
-    follow_left_out(user, words, "removed_separately", "bring_back", bring_back="service/web")
+    with changed_answers("swarm_bring_back", lambda call, answer: answer.update(objects=[], lacking_tasks=["web"])):
+        failed = user.run("bring_back", bring_back="service/web")
+    assert failed.failed and user.paste(failed.after(words)).playbook == "health"
 
 
 @remedy(RECREATION, "because a job would run again")
@@ -81,6 +83,8 @@ tested_by(
     RECREATION,
     "without tasks until a run with -e replay_start=true",
 )
+no_remedy("a line of a report", RECREATION, "For the old value, give bring_back_at")
+no_remedy("the last line of a refusal, after its command", BRING_BACK, "give its ID as bring_back_at")
 tested_by(
     "tests/scenarios/test_bring_back.py::test_a_removed_stack_comes_back", BRING_BACK, "To revert a changed service"
 )

@@ -33,10 +33,14 @@ def swarm_bring_back(call: Call) -> Json:
     there = call.world.swarm(call.name).setdefault("brought_back", [])
     wanted = ["secret/password", "service/web"] if call.options["everything"] else call.options["objects"]
     missing = [word for word in wanted if word not in there]
+    if call.options["step"] != "all":
+        missing = []
     if missing and not call.check:
         there += missing
         note_start(call.world, call.world.swarm(call.name))
     result = BringBackResult(changed=bool(missing), source_cluster_id=source)
+    if call.options["at"]:
+        result.point_index, result.point_time = 40, FAR
     for kind, name in (word.split("/") for word in missing):
         result.objects.append(
             ObjectOutcome(f"{kind}s", name, FAR, was_removed=True, asked_for=True, created=not call.check)

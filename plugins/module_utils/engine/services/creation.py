@@ -107,10 +107,16 @@ def _service_obstacles(body: Json, live: Objects) -> t.Iterator[str]:
                 remove = say.command("docker service rm {}", name)
                 yield say.text("service {} now has a different mode, which no update can change ({})", name, remove)
             continue
-        for port in _ports(endpoint):
-            for taken in _ports(other.get("Endpoint") or {}):
-                if port[:2] == taken[:2] and "ingress" in (port[2], taken[2]):
-                    yield f"service {name} needs the published port {port[0]}/{port[1]}, which service {name_of(other)} has now"
+        for number, protocol in contested_ports(body, other):
+            yield f"service {name} needs the published port {number}/{protocol}, which service {name_of(other)} has now"
+
+
+def contested_ports(body: Json, other: Json) -> t.Iterator[tuple[int, str]]:
+    """Yield the number and protocol of each port that Swarm would refuse to publish, because another service has it."""
+    for port in _ports(body.get("EndpointSpec") or {}):
+        for taken in _ports(other.get("Endpoint") or {}):
+            if port[:2] == taken[:2] and "ingress" in (port[2], taken[2]):
+                yield port[:2]
 
 
 def _network_obstacles(body: Json, live: Objects) -> t.Iterator[str]:

@@ -98,6 +98,12 @@ def constraints_of(spec: Json) -> list[str]:
     return list((spec["TaskTemplate"].get("Placement") or {}).get("Constraints") or ())
 
 
+def label_of(constraint: str) -> str:
+    """Return the node label that a constraint tests; empty if it tests something else."""
+    match = re.match(r"\s*(?i:node)\.labels\.(\S+?)\s*[=!]=", constraint)
+    return match[1] if match else ""
+
+
 def is_active(task: Task) -> bool:
     """Whether a task is running or starting, so that the scheduler counts it."""
     return task.state not in ENDED and task.desired not in REPLACED

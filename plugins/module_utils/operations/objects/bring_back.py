@@ -10,12 +10,14 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import json
+import math
 import typing as t
 
 from ... import say
 from ...encoding import Json
-from ...engine.model import Node
-from ...engine.services.activity import Activity
+from ...engine.model import Node, Task
+from ...engine.services.activity import Activity, activity_of, has_started
 from ...engine.services.creation import (
     VXLAN_IDS,
     body_of,
@@ -31,13 +33,23 @@ from ...engine.services.creation import (
 )
 from ...engine.services.host_storage import HostStorage
 from ...engine.services.placement import SchedulerNode, may_run, qualifies
-from ...engine.services.storage import Policy, local_data, mounts_of
+from ...engine.services.storage import LocalData, Policy, local_data, mounts_of
 from ...errors import Refused, UpdateFailed
 from ...module import Host
+from ...moment import moment, moment_text
 from ...parsing.object_names import parse_object_names
 from ...raft.lookup import Lookup
 from ...raft.past import KINDS, PastObject
-from ...results.bring_back import LeftOut, ObjectOutcome, SelectionPart, SourcePart, SuccessPart, SwarmObject
+from ...results.bring_back import (
+    LeftOut,
+    NewerData,
+    ObjectOutcome,
+    Rival,
+    SelectionPart,
+    SourcePart,
+    SuccessPart,
+    SwarmObject,
+)
 from ...workloads.node_constraints import with_current_nodes
 from ...workloads.node_map import NodeMap
 from ...workloads.overrides.placing_label import recorded_slots
@@ -48,9 +60,10 @@ from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted
 from ...workloads.task_placement import SlotHistory, TargetSwarm, TaskPlacement, plan_placement
 from ...workloads.workload import volumes_of
 from ..workloads.placer import is_paused_for_placing, occupied_slots, resume_nodes, resumed
-from .former_swarm import Objects, look_up_here, open_former_swarm, read_objects
-from .recreate import ObjectChange, Recreation
-from .selection import PREDEFINED, ObjectSelection, choose, key_of, named, needed_by, resolve_selectors
+from .former_swarm import FormerSwarm, Objects, look_up_here, open_former_swarm, read_objects
+from .recreate import ObjectChange, Recreation, stop_services
+from .rivals import ReturningService, image_of, is_same_image, stopped
+from .selection import PREDEFINED, ObjectSelection, choose, key_of, named, needed_by, resolve_selectors, still_missing
 
 _DATA_REMEDY = say.text(
     "Nothing was changed. Make the node available, or put the only copy of the data on a node that may run the "
@@ -87,11 +100,13 @@ class BringBack:
         self.wanted: dict[str, PastObject] = {}  # to create or set back
         self.then: Objects = {}
         self.archived: Lookup | None = None
+        self.rivals: dict[str, Rival] = {}  # by name
 
     def run(self) -> SuccessPart:
         """Recreate the objects. Partial results are reported as they become known, so that a failure returns them too."""
         self._read()
         changes = self._changes()
+        self._find_rivals(changes)
         changes += self._unfinished({id_of(change.now) for change in changes if change.now})
         for change in changes:
             if change.entry.kind == "services":
@@ -103,10 +118,14 @@ class BringBack:
         left_out = [LeftOut(kind, name, why) for (kind, name), why in sorted(self.selection.left_out.items())]
         selected = SelectionPart(objects=entries, left_out=left_out, replaced=self._replaced(), resumed_nodes=paused)
         selected.lacking_tasks = self._lacking_tasks() if self.params["start"] else []
+        selected.in_the_way = list(self.rivals.values())
+        self._add_findings(selected, changes)
         try:
             if not self.host.check:
+                self._require_consent(selected)
                 resume_nodes(self.engine)
-            changed = self._prepare() or bool(changes or paused)
+                self._stop(self.rivals)
+            changed = self._prepare() or bool(changes or paused or self.rivals)
             if changes and not self.host.check:
                 Recreation(self.engine, self.ids, self.params["wait_timeout"]).apply(changes)
                 self._require_running(changes)
@@ -118,12 +137,7 @@ class BringBack:
 
     def _read(self) -> None:
         with open_former_swarm(self.host) as former:
-            self.host.report(SourcePart(former.cluster_id))
-            self.is_same_swarm = former.cluster_id == self.live["swarm"][0]["ID"]
-            self._require_source(former.cluster_id)
-            self.known = former.objects
-            self.words = resolve_selectors(self.names, self.known.values(), self.by_name)
-            self.selection = self._select()
+            self._choose(former)
             self.activities = former.activities()
             self._leave_out_finished()
             chosen = [*self.selection.missing, *self._to_update()]
@@ -140,10 +154,21 @@ class BringBack:
             for key in by_key:
                 self.selection.left_out.pop(key, None)
             self.wanted = former.with_values({found.id for found in by_key.values()})
-            if self.params["archive"]:
+            if self.params["archive"] and self.archived is None:
                 self.archived = former.look_up(self._service_names())
             if self.wanted or self.params["everything"]:
                 self.then = former.read(self.wanted.values(), timeout=self.params["wait_timeout"])
+
+    def _choose(self, former: FormerSwarm) -> None:
+        self.host.report(SourcePart(former.cluster_id))
+        self.is_same_swarm = former.cluster_id == self.live["swarm"][0]["ID"]
+        self._require_source(former.cluster_id)
+        self.known = self._objects_of(former)
+        self.words = resolve_selectors(self.names, self.known.values(), self.by_name)
+        self.selection = self._select()
+
+    def _objects_of(self, former: FormerSwarm) -> dict[str, PastObject]:
+        return former.objects
 
     def _require_source(self, cluster_id: str) -> None:
         if not self.is_same_swarm and not self.params["allow_other_swarm"]:
@@ -171,7 +196,9 @@ class BringBack:
         return named(self.words, self.known.values(), self.by_name) if self.params["archive"] else []
 
     def _service_names(self) -> set[str]:
-        return {found.name for found in self.wanted.values() if found.kind == "services"}
+        """Return the services whose tasks are looked up. Any of them may have used the data of a returning one."""
+        names = {found.name for found in self.known.values() if found.kind == "services"}
+        return names.union(map(name_of, self.live["services"]))
 
     @functools.cached_property
     def here(self) -> Lookup:
@@ -272,7 +299,9 @@ class BringBack:
         # Another count of docker service update --force would restart the tasks.
         template = {**change.body["TaskTemplate"], "ForceUpdate": now["TaskTemplate"].get("ForceUpdate", 0)}
         change.body = {**change.body, "TaskTemplate": template}
-        wanted = with_ids(change.body, self.ids)
+        # The service may still refer to the former ID of an object that is about to get a new one.
+        recreated = {found.id: "new" for found in self.wanted.values() if found.kind != "services"}
+        wanted = with_ids(change.body, {**recreated, **self.ids})
         change.entry.exists = True
         change.entry.differences = list(differences(wanted, now))
         change.replaces_tasks = replaces_tasks(wanted, now)
@@ -329,7 +358,11 @@ class BringBack:
         gets_tasks = wants_tasks(change.body) or (is_global and not change.entry.cannot_run)
         change.entry.runs_early = was_resting and gets_tasks and (not change.now or change.entry.released)
         change.is_stuck = bool(change.entry.cannot_run) and wants_tasks(change.body)
-        if not local_data(change.body, self.swarm.policy):
+        own = local_data(change.body, self.swarm.policy)
+        for data in local_data(change.now["Spec"], self.swarm.policy) if change.now else ():
+            if data not in own:
+                change.entry.left_data.append(self._with_nodes(data, id_of(change.now)))
+        if not own:
             return
         change.placement = placement = self._plan_placement(change)
         change.entry.data = [
@@ -340,6 +373,11 @@ class BringBack:
             placement.slots = {}
         if change.now and placement.slots and not placement.kept:
             change.entry.stops_first = change.now["ServiceStatus"]["RunningTasks"] > 0
+
+    def _with_nodes(self, data: LocalData, service_id: str) -> str:
+        used = {task.node_id for task in self.engine.tasks(service_id=service_id) if has_started(task)}
+        names = sorted(place.node.hostname for node_id, place in self.swarm.places.items() if node_id in used)
+        return say.text("{} on {}", data, say.nodes(names)) if names else str(data)
 
     def _was_failing(self, former_id: str, name: str) -> bool:
         """Whether a service was already failing and the user has not named it, so that it need not run."""
@@ -415,6 +453,8 @@ class BringBack:
             if not network["Driver"] and ("networks", network["Name"]) in relied_on
         ]
         live: t.Mapping[str, t.Sequence[Json]] = self.live
+        for name in self.rivals:
+            live = with_created(live, "services", self._stopped_spec(name))
         for change in changes:
             problems += obstacles(change.entry.kind, change.body, live)
             live = with_created(live, change.entry.kind, change.body)
@@ -431,7 +471,116 @@ class BringBack:
             f"service {change.entry.name}: " + problem for change in changes for problem in change.placement.problems
         ]
         if problems and not self.swarm.policy.allow_empty:
-            raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY)
+            raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY, lacks_data=self._before_removal())
+
+    def _before_removal(self) -> int:
+        """Return the last log index at which all removed services that return existed; 0 if there are none."""
+        removals = [found.removed for found in self.wanted.values() if found.kind == "services" and found.removed]
+        return min(removals, default=1) - 1
+
+    # -- other services, and other images --------------------------------------------------------------------------
+
+    def _period(self, past: PastObject) -> tuple[int, float]:
+        """Return the range of log entries in which another writer of a service's data counts as a companion."""
+        return past.changed, past.removed or math.inf
+
+    def _last_known(self, past: PastObject) -> str:
+        """Return the time from which on tasks are newer than this version of a service."""
+        return past.time
+
+    def _returning(self, past: PastObject, spec: Json) -> ReturningService:
+        places = list(self.swarm.places.values())
+        return ReturningService(spec, self.swarm.policy, self.source.versions, self._period(past), places)
+
+    def _returning_specs(self, changes: t.Iterable[ObjectChange]) -> dict[str, Json]:
+        """Return the specs that no other service may obstruct, by former ID."""
+        return {change.former_id: change.body for change in changes if change.entry.kind == "services"}
+
+    @functools.cached_property
+    def live_tasks(self) -> dict[str, list[Task]]:
+        """The tasks of each live service, by its ID."""
+        tasks: dict[str, list[Task]] = {id_of(service): [] for service in self.live["services"]}
+        for task in self.engine.tasks():
+            tasks.setdefault(task.service_id, []).append(task)
+        return tasks
+
+    def _find_rivals(self, changes: t.Sequence[ObjectChange]) -> None:
+        """Find the live services that write to the data of a returning service, or have its ports."""
+        for former_id, spec in self._returning_specs(changes).items():
+            name = spec["Name"]
+            service = self._returning(self.known[former_id], spec)
+            for other in self.live["services"]:
+                if name_of(other) == name:
+                    continue
+                tasks = self.live_tasks[id_of(other)]
+                for data in service.contested_data(other, tasks):
+                    self._rival(name_of(other)).reasons.append(f"writes to {data} of service {name}")
+                for number, protocol in sorted(service.contested_ports(other, tasks)):
+                    rival = self._rival(name_of(other))
+                    rival.reasons.append(f"has the published port {number}/{protocol} of service {name}")
+                    rival.ports.append(f"{number}/{protocol}")
+        for change in changes:
+            if change.now and change.entry.name in self.rivals:
+                self.rivals[change.entry.name].returns = change.replaces_tasks = True
+
+    def _rival(self, name: str) -> Rival:
+        return self.rivals.setdefault(name, Rival(name))
+
+    def _stopped_spec(self, name: str) -> Json:
+        ports = [port.split("/") for port in self.rivals[name].ports] if name in self.rivals else []
+        return stopped(self.by_name["services", name]["Spec"], [(int(number), protocol) for number, protocol in ports])
+
+    def _stop(self, names: t.Iterable[str]) -> None:
+        specs = {id_of(self.by_name["services", name]): self._stopped_spec(name) for name in names}
+        if specs:
+            stop_services(self.engine, specs, self.params["wait_timeout"])
+
+    def _newer_data(self, past: PastObject, spec: Json) -> t.Iterator[NewerData]:
+        """Yield the data on which a service would run with its former image, after another image has."""
+        service = self._returning(past, spec)
+        image = image_of(spec)
+        now = self.by_name.get(key_of(past))
+        activity = self._activity(now) if now else Activity.STOPPED
+        in_use = set()
+        if now and activity is not Activity.STOPPED and is_same_image(image_of(now["Spec"]), image):
+            in_use = {found.data for found in service.common_data(past.name, mounts_of(now["Spec"]))}
+        known = self._last_known(past)
+        for data, task in service.later_use(self.here.tasks, moment(known) if known else 0).items():
+            if data not in in_use and data.source not in self.params["restored"]:
+                since = moment_text(task.created // 10**9 - 1)
+                is_working = activity is Activity.RUNNING
+                yield NewerData(past.name, data.kind, data.source, task.image, image, since, is_working)
+
+    def _activity(self, service: Json) -> Activity:
+        return activity_of(service["Spec"], self.live_tasks[id_of(service)])
+
+    def _add_findings(self, selected: SelectionPart, changes: t.Sequence[ObjectChange]) -> None:
+        """Add what needs the user's consent, and what this run leaves undone."""
+        for change in changes:
+            if change.entry.kind == "services" and not change.entry.resumed:
+                selected.newer_data += self._newer_data(self.known[change.former_id], change.body)
+        selected.still_missing = still_missing(self.words, list(self.known.values()), self.selection.left_out)
+        updated = {change.entry.name for change in changes if change.now}
+        requested = {key_of(found) for found in [*self.selection.present, *self.wanted.values()]}
+        current = {id_of(found) for found in self.by_name.values()}
+        gone = [found for found in self.known.values() if key_of(found) in requested and found.id not in current]
+        for service in self.live["services"]:
+            text = json.dumps(service["Spec"]["TaskTemplate"])
+            if name_of(service) not in updated and any(found.kind != "services" and found.id in text for found in gone):
+                selected.detached.append(name_of(service))
+
+    def _require_consent(self, selected: SelectionPart) -> None:
+        unnamed = [
+            rival for rival in selected.in_the_way if not rival.returns and rival.name not in self.params["stop"]
+        ]
+        if unnamed:
+            cause = "; ".join(f"service {rival.name} {', and '.join(rival.reasons)}" for rival in unnamed)
+            remedy = say.text("Nothing was changed. To stop such a service, list it in {}", say.option("stop"))
+            raise Refused(self.attempted, cause, remedy)
+        if selected.newer_data and not self.params["allow_older_image"]:
+            cause = "; ".join(f"{found.image} has run on {found.kind} {found.source}" for found in selected.newer_data)
+            switch = say.switch("allow_older_image", " to true")
+            raise Refused(self.attempted, cause, say.text("To run the former image on that data, {}", switch))
 
     def _leave_out_restoring(self) -> None:
         """Mark as left out each requested service that stays stopped until restore_data has finished."""
@@ -456,7 +605,23 @@ class BringBack:
             is_excused = was_idle or self._was_failing(former.id, former.name)
             if status["RunningTasks"] < status["DesiredTasks"] and not is_excused:
                 names.append(former.name)
+        return names + self._sick_services()
+
+    def _sick_services(self) -> list[str]:
+        """Name the requested services that were never removed and do not work, if they are named or nothing else is to do."""
+        names = []
+        returned = self._predecessors("services")
+        for key in sorted(key for key in map(key_of, self.selection.present) if key[0] == "services"):
+            is_goal = f"service/{key[1]}" in self.words or not self.wanted
+            if is_goal and key not in returned and self._is_sick(self.by_name[key]):
+                names.append(key[1])
         return names
+
+    def _is_sick(self, service: Json) -> bool:
+        activity = self._activity(service)
+        status = service["ServiceStatus"]
+        lacks_tasks = status["RunningTasks"] < status["DesiredTasks"] and not activity.is_idle
+        return lacks_tasks or activity is Activity.FAILING
 
     def _replaced(self) -> list[SwarmObject]:
         """Return the secrets and configs that were asked for, and exist with another value than the last former one."""

@@ -23,8 +23,10 @@ from ...errors import BadArchive
 from ...file_names import NODE_KEY
 from ...module import Host
 from ...raft.lookup import Lookup, last_workloads, look_up
-from ...raft.past import PastObject, past_objects, put_back
-from ...raft.store import RaftContents
+from ...raft.past import PastObject, PastState, past_objects, put_back, state_at
+from ...raft.point_in_time import find_point
+from ...raft.reached_point import LogPoint
+from ...raft.store import RaftContents, position
 from ...state.facts import check_state
 from ...state.node_keys import fitting_key, open_node_key, parse_node_key, parse_unlock_keys, raft_keys
 from ...wait import wait_for
@@ -34,6 +36,12 @@ from ..backups.drill import Drill, create_drill_folder
 
 Objects = dict[str, list[Json]]
 Result = t.TypeVar("Result")
+#: As a point in time: the end of the log.
+LATEST = "latest"
+
+
+def _has_spec(kind: str, dummy: str) -> bool:
+    return kind in ("services", "networks")
 
 
 class _NamedPath(PosixPath):
@@ -59,7 +67,15 @@ class FormerSwarm:
         self._folder = folder
         self._node_key = parse_node_key((copy / NODE_KEY).read_bytes())
         self._keys = raft_keys(self._node_key, unlock_key)
-        self.objects = past_objects(copy, self._keys, lambda kind, dummy: kind in ("services", "networks"))
+        self.objects = past_objects(copy, self._keys, _has_spec)
+        self._until: int | None = None
+
+    def go_back(self, at: str) -> tuple[LogPoint, PastState]:
+        """Return the swarm at a point in time, to which the values and activities refer from now on. Raises Refused."""
+        at = str(position(self._copy).commit_index) if at == LATEST else at
+        point = find_point(self._copy, self._keys, at, is_cut=False)
+        self._until = point.index
+        return point, state_at(self._copy, self._keys, point.index, _has_spec)
 
     def look_up(self, service_names: t.Container[str]) -> Lookup:
         """Read the tasks of these services, host names and digests from the copied raft store."""
@@ -69,13 +85,20 @@ class FormerSwarm:
         """Return what each service was doing last, by ID. One that an operation had stopped or held is left out."""
         return {
             service["ID"]: activity_of(service["Spec"], map(Task.from_api, tasks))
-            for service, tasks in last_workloads(self._copy, self._keys)
+            for service, tasks in last_workloads(self._copy, self._keys, self._until)
             if tasks and not overrides_of(service["Spec"])
         }
 
     def with_values(self, ids: t.Collection[str]) -> dict[str, PastObject]:
         """Return these objects by ID, with the values of secrets and configs."""
-        found = past_objects(self._copy, self._keys, lambda dummy, object_id: object_id in ids)
+
+        def is_wanted(dummy: str, object_id: str) -> bool:
+            return object_id in ids
+
+        if self._until is None:
+            found = past_objects(self._copy, self._keys, is_wanted)
+        else:
+            found = state_at(self._copy, self._keys, self._until, is_wanted).objects
         return {object_id: found[object_id] for object_id in ids}
 
     def read(self, wanted: t.Iterable[PastObject], *, timeout: int) -> Objects:
@@ -85,7 +108,12 @@ class FormerSwarm:
 
         The copy cannot be used afterwards.
         """
-        put_back(self._copy, self._keys, [found for found in wanted if found.removed])
+        absent = [found for found in wanted if found.removed or self._until is not None]
+        ids = {found.id for found in absent}
+        names = {(found.kind, found.name.lower()) for found in absent}
+        present = [found for found in self.objects.values() if not found.removed]
+        replaced = [found for found in present if found.id in ids or (found.kind, found.name.lower()) in names]
+        put_back(self._copy, self._keys, absent, replaced)
         if self._node_key.sealed:
             # The swarm in the copy may have had another unlock key then. The folder is root's alone.
             (self._copy / NODE_KEY).write_bytes(open_node_key(self._node_key, self._unlock_key or b""))

@@ -14,6 +14,7 @@ from ...engine.client import Engine
 from ...engine.model import Task
 from ...engine.services.activity import activity_of
 from ...engine.services.creation import VXLAN_IDS, body_of, differences, id_of, name_of, with_ids
+from ...engine.services.placement import ENDED
 from ...engine.services.running_tasks import has_all_tasks, update_state
 from ...engine.services.task_errors import show_tasks
 from ...errors import EngineError, SwarmError, TimedOut, Unsettled, UpdateFailed
@@ -67,6 +68,32 @@ def differences_from(kind: str, wanted: Json, found: Json) -> list[str]:
 
 def _has_failed(service: Json) -> bool:
     return update_state(service).startswith(("paused", "rollback"))
+
+
+def stop_services(engine: Engine, specs: t.Mapping[str, Json], timeout: int) -> None:
+    """Give services these specs without tasks, by ID, and wait until their tasks have ended and their ports are free."""
+    for service_id, spec in specs.items():
+        write_spec(engine, service_id, spec)
+
+    def remaining() -> list[str]:
+        found = []
+        for service_id, spec in specs.items():
+            tasks = [task for task in engine.tasks(service_id=service_id) if task.node_id and task.state not in ENDED]
+            found += [f"a task of {spec['Name']} is {task.state}" for task in tasks]
+            ports = (engine.service(service_id).get("Endpoint") or {}).get("Ports") or ()
+            if len(ports) > len((spec.get("EndpointSpec") or {}).get("Ports") or ()):
+                found.append(f"{spec['Name']} still has its ports")
+        return found
+
+    names = [spec["Name"] for spec in specs.values()]
+    wait_for(
+        remaining,
+        lambda found: not found,
+        attempted=f"stop {', '.join(names)}",
+        timeout=timeout,
+        tolerate=(Unsettled,),
+        remedy=say.text("No service was started. See {}", show_tasks(*names)),
+    )
 
 
 class Recreation:

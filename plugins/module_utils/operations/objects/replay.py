@@ -20,7 +20,7 @@ from ...errors import Refused
 from ...module import Host
 from ...parsing.object_names import parse_object_names
 from ...raft.past import PastObject
-from ...results.bring_back import ObjectOutcome, ReplayedNode, SettingsPart
+from ...results.bring_back import ObjectOutcome, ReplayedNode, SelectionPart, SettingsPart
 from ...workloads.node_map import NodeMap
 from ...workloads.node_rules import changed_spec
 from ...workloads.node_settings import NodeSettings, is_passed_on, merged_settings
@@ -119,6 +119,12 @@ class Replay(BringBack):
 
     def _expects_data(self) -> bool:
         return False
+
+    def _find_rivals(self, changes: t.Sequence[ObjectChange]) -> None:
+        """Stop no service: the log of another swarm does not show which of them may share data."""
+
+    def _add_findings(self, selected: SelectionPart, changes: t.Sequence[ObjectChange]) -> None:
+        """Add nothing: no service is reverted."""
 
     def _select(self) -> ObjectSelection:
         current = [found for found in self.known.values() if not found.removed]

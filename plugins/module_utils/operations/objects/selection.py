@@ -94,6 +94,16 @@ def _went_with_its_stack(found: PastObject, past: t.Iterable[PastObject], live: 
     return any(deployed < service.removed < found.removed for service in services)
 
 
+def still_missing(words: t.Iterable[str], past: t.Collection[PastObject], left_out: t.Mapping[Key, str]) -> list[str]:
+    """Return the selectors of the stacks whose last removed service is left out, as after docker stack deploy --prune."""
+    stacks = []
+    for word in words:
+        removed = [found for found in past if found.kind == "services" and found.removed and is_selected([word], found)]
+        if removed and left_out.get(key_of(max(removed, key=lambda found: found.removed))) == "removed_separately":
+            stacks.append(word)
+    return stacks
+
+
 def choose_all(
     only: t.Collection[str], excluded: t.Collection[str], past: t.Iterable[PastObject], live: t.Container[Key]
 ) -> ObjectSelection:

@@ -6,11 +6,14 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
 
 @dataclasses.dataclass(frozen=True)
 class BringBackOptions:
     bring_back: list[str] = dataclasses.field(default_factory=list)
-    at: str = ""
+    at: t.Any = ""
+    stop: list[str] = dataclasses.field(default_factory=list)
+    allow_older_image: bool = False
     allow_other_swarm: bool = False
     confirmed: bool = False

@@ -34,6 +34,9 @@ class RecreationPlan(Plan):
     read_specs: bool = False  #: whether the plan of the data needs the specs of the archive's services
     nodes: dict[str, str] = dataclasses.field(default_factory=dict)  #: new host names by former ones
     data: DataPlan = dataclasses.field(default_factory=DataPlan)  #: what is restored before services are created
+    at: str = ""  #: the point in time in the log or the archive
+    names_point: bool = False  #: whether that is a recovery point instead
+    restored: list[str] = dataclasses.field(default_factory=list)  #: the mounts whose data a backup replaces
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -112,6 +115,7 @@ def planned_details(entry: ObjectOutcome) -> list[str]:
     if entry.stops_first:
         details.append("has local data, so all its tasks will stop before the new ones start")
     details += [say.text(t"{'when started' if entry.held else 'will start'}: {text}") for text in entry.data]
+    details += [say.text(t"will no longer mount {text}. What it wrote there stays there") for text in entry.left_data]
     if entry.cannot_run:
         details.append(say.text(t"CANNOT RUN: {entry.cannot_run}"))
     lines = [say.text(t"{name_of(entry)} {text}") for text in details]
@@ -134,7 +138,7 @@ def omissions(result: BringBackResult) -> list[str]:
         for entry in result.left_out
     ]
     lines += [
-        f"{name_of(entry)}: exists with ANOTHER VALUE, which it keeps. For the old value, remove it and recreate it from an archive"
+        f"{name_of(entry)}: exists with ANOTHER VALUE, which it keeps. For the old value, give bring_back_at"
         for entry in result.replaced
     ]
     return lines
@@ -151,7 +155,7 @@ def _left_out(reason: str, selector: str) -> str:
         "ingress": "because this swarm has another ingress network, which published ports use. To replace that, remove it first",
         "cluster_volume": "because cluster volumes are not recreated. Create it by hand",
         "setting": "and differs in this swarm. Set it by hand",
-        "removed_separately": "because it was not removed together with its stack. To create it, add " + option,
+        "removed_separately": "because it was not removed together with its stack",
         "restoring": "and STOPPED, because restore_data has not finished. Run restore_data again",
     }
     return reasons[reason]
@@ -198,7 +202,7 @@ def status_line(entry: ObjectOutcome) -> str:
     if entry.cannot_run:
         remarks.append(say.text(t"but CANNOT RUN: {entry.cannot_run}"))
     if not remarks:
-        remarks.append("to the archived version" if done == "reverted" else "as it was")
+        remarks.append("to its former version" if done == "reverted" else "as it was")
     return f"{name_of(entry)}: {done} " + say.join("; ", remarks)
 
 
@@ -221,9 +225,12 @@ def expected_applications(play: Play) -> Expected:
     excused.update({entry.name: "replay_start is false" for entry in entries if entry.held})
     entries = [entry for entry in entries if not entry.was_failing]
     started = [entry.name for entry in entries if not entry.held and (entry.created or entry.released or entry.resumed)]
+    excused.update({rival.name: "it was in the way" for rival in found.in_the_way if not rival.returns})
+    left_out = {entry.name for entry in found.left_out if entry.kind == "services"}
+    requested = [name for name in found.services if name not in left_out]
     return Expected(
         swarms=[play.required("plan", RecreationPlan).cluster_id],
-        services=[*started, *found.lacking_tasks, *left_stopped(found)],
+        services=[*started, *requested, *found.lacking_tasks, *left_stopped(found)],
         may_have_no_replicas=True,
         read_paths=play.required("plan", RecreationPlan).data.read_paths,
         excused_services=excused,

@@ -54,6 +54,7 @@ def test_one_manager_of_one_swarm_does_it() -> None:
         "cluster_id": "",
     }
     known = {"cluster_id": "blue", "volumes": {"id-m3": ["db"]}, "nodes": {}, "data": data, "host_storage": []}
+    known |= {"at": "", "names_point": False, "restored": []}
     assert bring_back.plan(play(infos, **WORDS)).result_fields() == {
         "host": "m2",
         "keys_of": "blue",
@@ -96,7 +97,7 @@ def test_what_a_service_was_is_given_back_to_it() -> None:
     told = bring_back.report(
         task_results("made", {"objects": [done, changed], "failed": True, "msg": "It broke."})
     ).lines
-    assert told == ["service web: reverted to the archived version", "service web: NOT REVERTED"]
+    assert told == ["service web: reverted to its former version", "service web: NOT REVERTED"]
 
 
 def test_nothing_is_done_where_nothing_is_missing_or_it_cannot_be_found() -> None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import collections
 import dataclasses
+import itertools
 import typing as t
 from pathlib import Path
 
@@ -144,6 +145,7 @@ def history(
     known: dict[tuple[str, str], dict[str, Value]] = {}
     names: dict[str, str] = {}
     snapshot = oldest_snapshot(state_dir)
+    stored = _opened(snapshot, keys)
     dated = Region.of(b"")  # the last object that has a time
     undated: list[int] = []  # places of removals that no dated entry has followed yet
     index = 0
@@ -152,6 +154,7 @@ def history(
             result.missing += entry.index - index - 1
             known = {}
             snapshot = newest_snapshot(state_dir)
+            stored = _opened(snapshot, keys)
             if observer:
                 observer.forget()
         index = entry.index
@@ -163,7 +166,7 @@ def history(
             result.sealed += 1
             continue
         if snapshot.index and index > snapshot.index:
-            known = {**_objects_of(snapshot, keys, show_env, observer), **known}
+            known = {**_objects_of(snapshot.index, stored, show_env, observer), **known}
             snapshot = RaftSnapshot()
         result.first = result.first or index
         result.last = index
@@ -193,7 +196,7 @@ def history(
                     undated.append(len(result.events))
                 time = time_of(dated) or time_of(message)  # the log may begin with a removal
                 result.events.append(ObjectEvent(index, time, "", action, *identity, name, labels, changes))
-    result.objects = {**(_objects_of(snapshot, keys, show_env, observer) if snapshot.index else {}), **known}
+    result.objects = {**(_objects_of(snapshot.index, stored, show_env, observer) if snapshot.index else {}), **known}
     result.until = time_of(dated)
     result.events = [dataclasses.replace(event, name=names[event.id]) for event in result.events]
     return result
@@ -221,14 +224,20 @@ def differences(then: RaftHistory, now: RaftHistory) -> list[ObjectEvent]:
     return events
 
 
+def _opened(snapshot: RaftSnapshot, keys: RaftKeys) -> t.Iterator[tuple[str, Region]]:
+    """Open a snapshot now, and return its messages. A running engine deletes the file when it has written the next one."""
+    messages = messages_in(snapshot, keys)
+    return itertools.chain(list(itertools.islice(messages, 1)), messages)
+
+
 def _objects_of(
-    snapshot: RaftSnapshot, keys: RaftKeys, show_env: t.Container[str], observer: LogObserver | None
+    index: int, stored: t.Iterable[tuple[str, Region]], show_env: t.Container[str], observer: LogObserver | None
 ) -> dict[tuple[str, str], dict[str, Value]]:
     """Return the specs in a snapshot, by kind and ID, and show its objects to the observer."""
     objects = {}
-    for kind, message in messages_in(snapshot, keys):
+    for kind, message in stored:
         if observer:
-            observer.record(snapshot.index, "found", kind, message)
+            observer.record(index, "found", kind, message)
         if kind in KINDS:
             objects[kind, message.part(1).text()] = object_fields(kind, message, show_env)
     return objects

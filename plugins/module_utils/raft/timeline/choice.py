@@ -264,7 +264,7 @@ class StateFinder:
 
     def _selectors(self, differences: t.Sequence[StateDifference], index: int, always: str = "") -> list[str]:
         """Name what bring_back has to return. A stack stands for several of its objects, unless it would revert others too."""
-        services = {found.name for found in differences if found.kind == "service"} or ({always} if always else set())
+        services = {found.name for found in differences if found.kind == "service"} | ({always} if always else set())
         stacks: dict[str, list[str]] = {}
         attached: set[tuple[str, str]] = set()
         for name in sorted(services):

@@ -99,3 +99,8 @@ def test_a_comparison_knows_objects_that_were_removed_before_both_states(tell, m
     found = tell(archive="/new.tar.gz", compared_with="/old.tar.gz", objects="service,service/web,service/other")
     assert found["events"] == []
     assert [entry["name"] for entry in found["unmatched"]] == ["service/other"]
+
+
+def test_a_log_with_only_creations_has_nothing_to_undo(tell):
+    found = tell(undo=True, last_good=["absent", "absent:/data"])
+    assert (found["undo"], found["last_good"]) == (None, {})

@@ -131,3 +131,18 @@ def test_entries_that_the_manager_missed_are_counted(tmp_path: Path, monkeypatch
     found = told("28.5-snapshot", tmp_path / "gap")
     assert (whole.missing, found.missing) == (0, len(missed)) and missed
     assert found.objects == whole.objects
+
+
+def test_the_engine_may_delete_its_snapshot_meanwhile(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    real_states.use_small_segments(monkeypatch)
+    committed_log = module.committed_log
+
+    def after_the_deletion(state_dir: Path, is_led: bool):
+        entries = list(committed_log(state_dir, is_led))
+        for path in state_dir.rglob("*.snap"):
+            path.unlink()
+        return entries
+
+    whole = told("28.5-snapshot", tmp_path / "whole")
+    monkeypatch.setattr(module, "committed_log", after_the_deletion)
+    assert told("28.5-snapshot", tmp_path / "deleted").objects == whole.objects

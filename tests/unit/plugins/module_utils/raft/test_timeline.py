@@ -169,7 +169,7 @@ def test_a_crash_after_the_removal_of_another_service(log: WrittenLog, env: str,
     crash(log, "shop_web", delay, 1)
     state = log.read().last_good("shop_web")
     assert changes(state) == [("shop_db", "removed")] * is_cause
-    assert not is_cause or (state.at, state.objects) == (str(before), ["service/shop_db"])
+    assert not is_cause or (state.at, state.objects) == (str(before), ["stack/shop"])
 
 
 def test_the_state_with_the_former_volume(log: WrittenLog) -> None:

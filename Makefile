@@ -8,7 +8,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo test check lint unit integration long thorough soak kernel faults docs bench size matrix update generate lab lab-down build clean
+.PHONY: help demo test check lint unit integration long thorough soak accidents kernel faults docs bench size matrix update generate lab lab-down build clean
 .PHONY: checks-ready demo-ready lab-possible lab-ready scenarios-ready tests-ready
 
 PYTHON := .venv/bin/python
@@ -48,6 +48,9 @@ thorough: tests-ready ## run the simulations that "make test" and "make check" l
 
 soak: scenarios-ready ## test the promises with random histories on real hosts, resumable; ARGS="--seeds 1-30"
 	@$(ROOT) $(PYTHON) tests/soak $(ARGS)
+
+accidents: scenarios-ready ## stage bad deployments on real hosts, and paste the offered commands; ARGS="--seeds 1-40" or "--ordinary"
+	@$(ROOT) $(PYTHON) tests/accidents $(ARGS)
 
 kernel: scenarios-ready ## test the routing mesh, cgroup v2 and NFS on hosts with their own kernel; ARGS="-k restore"
 	@$(ROOT) $(PYTHON) -m pytest -p no:cacheprovider tests/kernel $(ARGS)

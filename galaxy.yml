@@ -55,6 +55,7 @@ build_ignore:
   - extensions
   - inventory
   - pyproject.toml
+  - tests/accidents
   - tests/faults
   - tests/interface
   - tests/kernel

@@ -135,7 +135,7 @@ state:
     - V(error) - the engine's swarm component failed; see RV(node.error).
     - V(worker) - a worker.
     - V(quorum_lost) - a manager whose swarm has no leader, or whose leader reaches less than the majority.
-    - V(unsettled) - a manager that gave no conclusive response within O(settle_timeout).
+    - V(unsettled) - the engine hangs, or a manager gave no conclusive response within O(settle_timeout).
     - V(manager) - a manager of a swarm with a leader and a reachable majority. See also RV(quorum.healthy).
   returned: success
   type: str
@@ -173,6 +173,13 @@ engine:
       returned: if that image store has images, and the engine uses the other one
       type: str
       version_added: 1.2.0
+    hung_process:
+      description:
+        - V(containerd) or V(dockerd). The module then waits no longer for the engine.
+        - Needs systemd, and an O(settle_timeout) of at least 12.
+      returned: if the engine's service is active, and has not told its version within 12 seconds
+      type: str
+      version_added: 2.0.0
     active_units:
       description:
         - While the engine does not respond, the active systemd units that run it or can start it, such as
@@ -616,6 +623,12 @@ held_state:
         changed_at: {description: Its ctime in seconds since 1970., type: float}
         is_of_point: {description: Whether it is in the directory for the last recovery point., type: bool}
     set_aside: {description: State directories of a manager that were set aside., type: list, elements: str}
+unanswered:
+  description: The error of each read that has failed, and has left a value null.
+  returned: if a read has failed
+  type: list
+  elements: str
+  version_added: 2.0.0
 unused_states:
   description: Swarm state directories in other usual data roots than the one that the engine uses, with O(gather=errors).
   returned: success

@@ -19,7 +19,8 @@ for path in sorted(Path(__file__).parent.glob("remedies/of_health_*.py")):
 #: The findings whose remedy has neither a command nor a variable.
 SENTENCES = """
     address_dynamic backup_from_future certificate_expires certificate_not_yet_valid clock_skew data_repository_damaged
-    data_unchecked even_managers gossip_port_blocked hostname_twice ipvs_missing manager_not_asked manager_not_in_play
+    data_unchecked even_managers gossip_port_blocked host_unchecked hostname_twice ipvs_missing manager_not_asked
+    manager_not_in_play
     mount_covered node_cloned overlay_covers_hosts overlay_mtu_too_large overlay_tcp_blocked published_port_closed
     root_rotation service_without_node services_unchecked start_first_with_data task_out_of_memory two_swarms
     unlock_key_unchecked views_differ volume_options_ignored worker_not_asked zone_holds_majority zones_uneven

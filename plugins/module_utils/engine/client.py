@@ -45,6 +45,9 @@ LONG = 120.0
 #: What the SDK raises when it does not fit the installed requests or urllib3 (docker/docker-py issue 3113).
 _INCOMPATIBLE = (TypeError, AttributeError, ImportError)
 
+#: An API version that spares the SDK its request for the engine's.
+_ANY_VERSION = "1.41"
+
 _CHUNK = 64 << 10
 _DATA = b'"Data":"'
 
@@ -141,6 +144,10 @@ class Engine:
         self._client: t.Any = None
         #: The answers by request, inside reading_once().
         self._answers: dict[t.Hashable, bytes] | None = None
+        #: Seconds that are added to the time limit of each request, for a busy engine.
+        self.slack = 0.0
+        #: Whether the engine is known to hang, so that each request fails at once.
+        self.hangs = False
 
     @classmethod
     def from_params(cls, params: t.Mapping[str, t.Any], *, guard: Guard | None = None) -> Engine:
@@ -203,15 +210,18 @@ class Engine:
             return Unreachable(attempted, cause, remedy, tls=True)
         hangs = isinstance(error, requests.exceptions.Timeout) or "timed out" in text.lower()
         if hangs and "connect timeout" not in text.lower():  # a host that is off hangs too, but does not even connect
-            return Unsettled(
-                attempted,
-                f"the engine at {self.base_url} did not answer in time",
-                "An election may be running, or an unlock request hangs: wait half a minute and run again",
-            )
+            return self._no_answer(attempted)
         if not _is_socket_error(error):
             return self._client_error(attempted, error)
         remedy = say.text("Start it ({}) or correct docker_host", say.command("systemctl start docker"))
         return Unreachable(attempted, say.text("no engine answers at {} ({})", self.base_url, text), remedy)
+
+    def _no_answer(self, attempted: str) -> Unsettled:
+        return Unsettled(
+            attempted,
+            f"the engine at {self.base_url} did not answer in time",
+            "An election may be running, or an unlock request hangs: wait half a minute and run again",
+        )
 
     def _client_error(self, attempted: str, error: Exception) -> SwarmError:
         """Build the error for a failure of the Docker SDK itself, which does not tell whether the engine runs."""
@@ -253,7 +263,9 @@ class Engine:
         request = (path, str(params), keep)
         if answers is not None and request in answers:
             return _decoded(answers[request])
-        timeout = self._timeout if timeout is None else timeout
+        if self.hangs:
+            raise self._no_answer(attempted)
+        timeout = (self._timeout if timeout is None else timeout) + self.slack
         needs_own_version = self._api_version != "auto" and (method != "GET" or is_written_back)
         own_version = self.version()["ApiVersion"] if needs_own_version else ""
         client = self._connect(attempted, timeout)
@@ -284,6 +296,25 @@ class Engine:
     def version(self) -> Json:
         """Read the engine's version (GET /version). Works in every swarm state."""
         return self._read("/version", "the engine's version", timeout=QUICK)
+
+    def connect(self, *, timeout: float) -> None:
+        """Connect, and wait for GET /version. That asks containerd for its version, and never waits for the swarm."""
+        self.close()
+        if self._api_version == "auto":  # the SDK sends that request itself
+            self._connect("read the engine's version", timeout)
+        else:
+            self._read("/version", "the engine's version", timeout=timeout)
+
+    def answers_ping(self, *, timeout: float) -> bool:
+        """Whether dockerd itself responds. GET /_ping needs no containerd, and a refusal of the API version is a response too."""
+        direct = Engine(self.base_url, tls=self._tls, api_version=_ANY_VERSION, guard=self._guard)
+        try:
+            direct.call("GET", "/_ping", attempted="ping the engine", timeout=timeout, keep=lambda chunks: b"")
+        except SwarmError as error:
+            return not isinstance(error, (Unreachable, Unsettled))
+        finally:
+            direct.close()
+        return True
 
     def answers(self) -> bool:
         """Whether the engine responds, regardless of its swarm state."""

@@ -32,6 +32,9 @@ GOSSIP = "gossip"
 OVERLAY = "overlay"
 #: The only one of the three that cannot be configured.
 GOSSIP_PORT = 7946
+#: The processes of an engine that can hang.
+CONTAINERD = "containerd"
+DOCKERD = "dockerd"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,6 +67,7 @@ class EngineInfo:
     hostname: str | None = None
     active_units: list[str] = dataclasses.field(default_factory=list)  #: only while it is down
     unused_image_store: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: one that has images
+    hung_process: str | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: CONTAINERD or DOCKERD
 
 
 @dataclasses.dataclass(frozen=True)
@@ -431,4 +435,5 @@ class SwarmInfo:
     engine_setup: EngineSetup | None = None
     engine_uses: dict[str, EngineUse] | None = None
     held_state: HeldState | None = None
+    unanswered: list[str] | None = dataclasses.field(default=None, metadata=OMIT_NONE)  #: an error for each failed read
     changed: bool = False

@@ -80,3 +80,4 @@ class OverlayInfo:
     ipvs: bool | None = None  #: whether the kernel has IPVS; None if it is not loaded, and no service needs it
     firewall_rules: bool | None = None  #: whether the engine's forwarding and NAT rules are in place
     not_checked: list[str] = dataclasses.field(default_factory=list)  #: each probe that was impossible, with the reason
+    esp: bool | None = None  #: False if the kernel has refused ESP; checked only if an encrypted network is dead

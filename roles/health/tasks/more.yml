@@ -1,5 +1,5 @@
 ---
-- name: Wait for the leader election
+- name: Wait before the second query
   ansible.builtin.wait_for:
     timeout: "{{ __health_plan.pause }}"
   delegate_to: localhost

@@ -22,6 +22,8 @@ _OPTIONS = r"""(?:(?<![^\s(])-e (?:'[^']*'|[^\s)]*[^\s.,;:)]) ?)+"""
 _COMMAND = re.compile(rf"ansible-playbook quorate\.swarm\.(\w+) ?({_OPTIONS})?")
 #: Variables of playbooks, which choose the hosts of the play.
 _HOST_CHOICES = ("copy_archive_host",)
+#: Variables of single hosts, which no role's arguments list.
+_OF_HOSTS = ("swarm_advertise_address", "swarm_listen_address")
 _CONFIRMATION = re.compile(rf"To carry out the plan, repeat your command with: ({_OPTIONS})")
 
 
@@ -95,7 +97,7 @@ def _variables(options: str, placeholders: dict[str, str], *, may_confirm: bool 
     for argument in shlex.split(options)[1::2]:
         variables.update(yaml_load(argument) if argument.startswith("{") else parse_kv(argument))
     for name, value in variables.items():
-        assert spec_of(name) or name in _HOST_CHOICES, f"{name} is no variable of the collection"
+        assert spec_of(name) or name in (*_HOST_CHOICES, *_OF_HOSTS), f"{name} is no variable of the collection"
         assert not re.search(r"\b[A-Z_]{3,}\b", str(value)), f"{name}={value} has a placeholder"
         assert may_confirm or not name.endswith("_confirmed"), f"only a plan may print {name}"
     return variables

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 from ...errors import SwarmError
@@ -15,6 +16,8 @@ from ..runner import Runner
 
 #: Networks of the engine itself. An address in them is one of a container.
 ENGINE_INTERFACES = ("docker0", "docker_gwbridge")
+#: The interface of a user-defined bridge network has the start of the network's ID.
+USER_BRIDGE = re.compile(r"br-([0-9a-f]{12})")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,6 +33,10 @@ class HostAddress:
     interface: str
     kind: str
     loopback: bool = False
+
+
+def is_docker_bridge(interface: str) -> bool:
+    return interface in ENGINE_INTERFACES or bool(USER_BRIDGE.fullmatch(interface))
 
 
 def host_addresses(run: Runner) -> list[HostAddress]:

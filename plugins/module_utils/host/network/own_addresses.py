@@ -86,6 +86,10 @@ def may_be_nat(address: str, assigned: t.Iterable[str]) -> bool:
     return is_public(address) and not any(map(is_public, assigned))
 
 
+def is_loopback(text: str) -> bool:
+    return is_ip_address(text) and ipaddress.ip_address(text).is_loopback
+
+
 def is_ip_address(text: str) -> bool:
     try:
         ipaddress.ip_address(text)

@@ -27,7 +27,7 @@ from ...engine.model import Cluster, LocalState, Task, item_of, subnets_of
 from ...engine.services.host_storage import HostStorage
 from ...engine.services.storage import Policy
 from ...engine.survey import Survey, survey
-from ...errors import MissingLibrary, SwarmError
+from ...errors import MissingLibrary, SwarmError, Unsettled
 from ...host.activation import active_units
 from ...host.data_root import unused_states
 from ...module import Host
@@ -68,8 +68,11 @@ from ..hosts.anonymous_volumes import anonymous_volumes
 from ..hosts.read_storage import read_storage
 from .applications import Services, application_facts, await_probation, await_services
 from .reported_errors import engine_error, service_problems
+from .responsiveness import find_hung_process
 
 T = t.TypeVar("T")
+
+_RESTART_IT = say.text("To see how to restart it, run: {}", say.playbook("health"))
 
 
 def report(host: Host) -> SwarmInfo:
@@ -82,7 +85,12 @@ def report(host: Host) -> SwarmInfo:
         gather.update(("services", "networks", "workloads"))
     deadline = started + host.params["settle_timeout"]
     settled = awaited is not None and host.params["await_settled"]
-    found = survey(engine, timeout=host.params["settle_timeout"], settled=settled, awaited=awaited or ())
+    hung = find_hung_process(host, timeout=host.params["settle_timeout"])
+    if hung:
+        found = Survey("unsettled", error=Unsettled("determine the state of this engine", f"{hung} hangs", _RESTART_IT))
+    else:
+        patience = round(max(0, deadline - time.time()))
+        found = survey(engine, timeout=patience, settled=settled, awaited=awaited or ())
     if found.state == "manager" and host.params["await_services"]:
         await_services(
             engine,
@@ -105,7 +113,14 @@ def report(host: Host) -> SwarmInfo:
     with engine.reading_once():
         info = read_subsets(host, found, gather, reading)
     clock = ClockInfo(started, time.time()) if "clock" in gather else None
-    return dataclasses.replace(info, overlay=overlay, start_problems=start_problems, clock=clock)
+    return dataclasses.replace(
+        info,
+        engine=dataclasses.replace(info.engine, hung_process=hung),
+        overlay=overlay,
+        start_problems=start_problems,
+        clock=clock,
+        unanswered=host.known.get("unanswered"),
+    )
 
 
 def read_subsets(host: Host, found: Survey, gather: t.Container[str], reading: SharedReading) -> SwarmInfo:
@@ -168,12 +183,18 @@ def read_subsets(host: Host, found: Survey, gather: t.Container[str], reading: S
 
 
 def attempt(host: Host, read: t.Callable[[], T]) -> T | None:
-    """Read a value, or warn and return None. The swarm may change between two reads, and that is not a failure."""
+    """Read a value, or note the error and return None. The swarm may change between two reads, and that is not a failure."""
     try:
         return read()
     except SwarmError as error:
-        host.warn(str(error))
+        note_unanswered(host, error)
         return None
+
+
+def note_unanswered(host: Host, error: SwarmError) -> None:
+    """Warn of a failed read, and list it in the result, where a null could also mean that a subset does not apply."""
+    host.warn(str(error))
+    host.known.setdefault("unanswered", []).append(say.text("could not {}: {}", error.attempted, error.cause))
 
 
 def engine_facts(host: Host, local: LocalState | None) -> EngineInfo:
@@ -426,7 +447,8 @@ def state_directory_facts(host: Host, reading: SharedReading, *, is_engine_up: b
             if is_engine_up and "disk" in host.params["gather"]:
                 usage = _with_image_store(host, usage)
     except OSError as error:
-        host.warn(f"Could not read the state directory {path}: {error.strerror}. Run the task with become.")
+        cause = say.quoted(error.strerror)
+        note_unanswered(host, SwarmError(f"read the state directory {path}", cause, "Run the task with become"))
         return None
     with_raft = "disk" in host.params["gather"]
     state = reading.read(path, live=True, with_raft=with_raft) if usage.exists else StateFacts()

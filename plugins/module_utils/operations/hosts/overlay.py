@@ -39,6 +39,8 @@ _THREADS = 32
 _UNDECRYPTABLE = re.compile(r"(?i)no installed keys could decrypt the message from=(\S+:\d+)")
 #: Seconds in which a node that is no peer tries to join at least once (moby libnetwork/networkdb, rejoinClusterInterval).
 _ATTEMPT_SECONDS = 70
+#: The engine logs this if the kernel refuses a security association. The line has the key, so it is never quoted.
+_NO_ESP = re.compile(r"Failed Adding [rf]SA.*protocol not supported")
 _IPVS = Path("/proc/net/ip_vs")
 
 
@@ -138,7 +140,12 @@ def _with_services(host: Host, seen: OverlayInfo) -> OverlayInfo:
     seen = dataclasses.replace(seen, checked_at=checked_at, networks=networks, not_checked=not_checked)
     if not any(network.mtu for network in networks):  # the engine may run on another host, or this user is not root
         return seen
-    return dataclasses.replace(seen, ipvs=_has_ipvs(is_needed=needs_ipvs), firewall_rules=_has_firewall_rules(host))
+    return dataclasses.replace(
+        seen,
+        ipvs=_has_ipvs(is_needed=needs_ipvs),
+        firewall_rules=_has_firewall_rules(host),
+        esp=_has_esp(host, networks),
+    )
 
 
 def local_networks(engine: Engine) -> list[Json]:
@@ -204,6 +211,16 @@ def _has_ipvs(*, is_needed: bool) -> bool | None:
     if _IPVS.exists():
         return True
     return False if is_needed else None
+
+
+def _has_esp(host: Host, networks: t.Iterable[OverlayNetwork]) -> bool | None:
+    """Return False if an encrypted network is dead, and the kernel has refused ESP since the engine's start. Otherwise None."""
+    sizes = [path.largest for network in networks if network.encrypted for path in network.paths or ()]
+    if 0 not in sizes or any(sizes) or not host.daemon.systemd:
+        return None
+    seconds = host.daemon.active_for() + _ATTEMPT_SECONDS  # the service is active only after its start
+    lines = journal.recent_lines(host.run, f"{host.params['service_name']}.service", seconds=seconds)
+    return False if any(map(_NO_ESP.search, lines)) else None
 
 
 def _has_firewall_rules(host: Host) -> bool | None:

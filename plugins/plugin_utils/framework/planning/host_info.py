@@ -84,6 +84,11 @@ class HostInfo:
         return self.state in SILENT_STATES
 
     @property
+    def hung_process(self) -> str:
+        """The process of the engine that hangs: containerd or dockerd. Empty if none is known to."""
+        return self.facts.engine.hung_process or ""
+
+    @property
     def has_full_disk(self) -> bool:
         """Whether the module could not start for lack of space."""
         messages = (str(self.raw.get(key)) for key in ("msg", "module_stderr", "module_stdout"))
@@ -96,6 +101,8 @@ class HostInfo:
             return say.text(
                 t"no module can start there, because a disk is full (see df -h and df -i. {FREE_SPACE_SAFELY})"
             )
+        if self.hung_process:
+            return f"its engine does not answer, because {self.hung_process} hangs"
         return describe_state(self.state, self.outcome.message)
 
     @property

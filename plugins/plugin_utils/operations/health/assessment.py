@@ -20,6 +20,7 @@ from ...swarm.health.finding import SEVERITIES, UNCERTAIN_STATE, Finding, Findin
 from ...swarm.health.result import NewestArchive, NodeHealth, SwarmHealth
 from .archives import created_at, newest_archive, reaches_back_to
 from .checks import (
+    advertised,
     backups,
     certificates,
     clocks,
@@ -36,6 +37,7 @@ from .checks import (
     overrides,
     services,
     sick_services,
+    silence,
     unlock_keys,
 )
 from .context import Context
@@ -51,6 +53,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     engines.check_unattached_containers,
     clocks.check_skew,
     clocks.check_certificates_valid,
+    advertised.check_usable,
     managers.check_addresses,
     network.check_ports,
     consensus.check_leader,
@@ -63,7 +66,8 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     consensus.check_zones,
     nodes.check_hostnames,
     nodes.check_states,
-    nodes.check_workers_queried,
+    silence.check_members,
+    silence.check_answers,
     nodes.check_removed,
     engines.check_versions,
     engines.check_known_defects,
@@ -74,6 +78,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     services.check_readable,
     sick_services.check_references,
     services.check_tasks,
+    nodes.check_paused,
     services.check_global_services,
     sick_services.check_revived_containers,
     sick_services.check_covered_mounts,

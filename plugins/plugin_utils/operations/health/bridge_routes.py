@@ -6,18 +6,14 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 import typing as t
 
 from ....module_utils import say
-from ....module_utils.host.network.addresses import ENGINE_INTERFACES
+from ....module_utils.host.network.addresses import ENGINE_INTERFACES, USER_BRIDGE
 from ....module_utils.host.network.own_addresses import is_ip_address
 from ....module_utils.results.info import AddressInfo
 from ...framework.planning.host_info import HostInfo, HostInfos
 from .blocked_links import Link
-
-#: The interface of a user-defined bridge network has the start of the network's ID.
-_USER_BRIDGE = re.compile(r"br-([0-9a-f]{12})")
 
 
 def bridge_remedy(infos: HostInfos, links: t.Iterable[Link]) -> str:
@@ -47,7 +43,7 @@ def _subnet(own: AddressInfo) -> ipaddress.IPv4Network | ipaddress.IPv6Network:
 
 def _advice(host: str, interface: str) -> str:
     """Return the remedy for a bridge with a conflicting subnet. Empty for an interface that is not Docker's."""
-    if bridge := _USER_BRIDGE.fullmatch(interface):
+    if bridge := USER_BRIDGE.fullmatch(interface):
         command = say.ad_hoc(host, f"docker network rm {bridge[1]}")
         return say.text(t"Move the network's containers to one with another subnet, and remove it: {command}")
     if interface in ENGINE_INTERFACES:

@@ -10,7 +10,7 @@ import typing as t
 
 from ....module_utils import say
 from ....module_utils.host.journal import may_be_caused_by_swarm_state
-from ....module_utils.results.info import StartProblem
+from ....module_utils.results.info import CONTAINERD, StartProblem
 from ....module_utils.results.repair import RepairResult
 from ...framework.planning.host_info import HostInfo, HostInfos
 from ...framework.planning.outcome import Outcome
@@ -21,10 +21,11 @@ from ...swarm.repair.advice import REPAIR, remedy_for
 from ...swarm.repair.choice import Diagnoses
 from ...swarm.repair.diagnosing import diagnoses_in, has_wrong_clock, swarms_of_keys
 from .archives import stored_archives
-from .commands import rejoin_command
+from .commands import UNLOCK, rejoin_command
 
 CANNOT_START = "engine_cannot_start"
 FAILED = "engine_failed"
+UNRESPONSIVE = "engine_unresponsive"
 #: With autolock, an engine that has crashed is locked after its restart.
 _FAILING = ("daemon_down", "pending", "error", "unsettled", "locked")
 #: Start problems that lie outside the state directory, so that a repair refuses until they are fixed.
@@ -40,6 +41,8 @@ def hosts_to_diagnose(play: Play) -> dict[str, str]:
 
 
 def _is_suspect(info: HostInfo) -> bool:
+    if info.hung_process:  # it has loaded its state, and the diagnosis would wait for it
+        return False
     if info.state == "inactive":  # an engine ignores a state that lacks docker-state.json; leaving deletes the keys
         return info.state_directory.key in ("open", "sealed")
     return info.state in _FAILING or bool(info.facts.start_problems or info.state_directory.problems)
@@ -77,7 +80,7 @@ class Troubles:
     def to_fix(self, host: str) -> Finding | None:
         """Return the finding about a host's engine that must be fixed before any other remedy can work."""
         found = self.findings(host) if host in self.infos else ()
-        return next((finding for finding in found if finding.id in (CANNOT_START, FAILED)), None)
+        return next((finding for finding in found if finding.id in (CANNOT_START, FAILED, UNRESPONSIVE)), None)
 
     def has_damaged_store(self, host: str) -> bool:
         diagnosis = self._diagnosis(host)
@@ -103,10 +106,28 @@ class Troubles:
             what = say.text(t"{state}. Cause") if has_failed else "its engine would fail at the next start"
             what += ": " + say.join("; ", messages) + self._gap(host)
             yield Finding(CANNOT_START, "error", what, host, remedy=remedy)
+        if info.hung_process:
+            what = say.text(t"{info.why}. No task can start or stop there")
+            yield Finding(UNRESPONSIVE, "error", what, host, remedy=self.restart_remedy(host))
+            return
         is_reported = info.state == "error" or (message and info.state in ("daemon_down", "unsettled"))
         if not problems and (is_reported or (diagnosis and diagnosis.damage and info.state == "inactive")):
             what = say.text(t"{state}. No damage was found on disk{self._gap(host)}")
             yield Finding(FAILED, "error", what, host, remedy=self._remedy_without_damage(host))
+
+    def restart_remedy(self, host: str) -> str:
+        """Return the remedy for an engine that runs and does not answer. The first command restarts the process that hangs."""
+        # Some packages make docker.service require containerd.service, and systemd would restart both.
+        containerd = say.ad_hoc(host, "systemctl restart --job-mode=ignore-requirements containerd")
+        engine = say.module(host, "swarm_engine", "state=restarted")
+        if self.infos[host].hung_process == CONTAINERD:
+            return say.text(t"Restart containerd, which leaves the containers running: {containerd}")
+        if self.obstacle(host):
+            return f"Fix {CANNOT_START} before you restart the engine"
+        unlock = say.text(t". Then unlock it: {UNLOCK}") if self.infos[host].state_directory.key == "sealed" else ""
+        return say.text(
+            t"Restart the engine, which stops its containers: {engine}{unlock}. If it still hangs, restart containerd: {containerd}"
+        )
 
     def _other_data_root(self, host: str) -> Findings:
         facts = self.infos[host].facts

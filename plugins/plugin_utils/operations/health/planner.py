@@ -44,6 +44,7 @@ from . import last_good
 from .archives import listed_archives, stored_archives
 from .assessment import assess
 from .checks.network import check_ports
+from .checks.silence import failed_calls
 from .commands import rejoin_command
 from .context import Context, EscrowCheck
 from .data_assessment import assess_data
@@ -124,7 +125,7 @@ def plan(play: Play) -> QueryPlan:
         reasons = [*unsettled_reasons(swarm), *_port_doubts(own, swarm)] if patience > 0 else []
         key_hosts = [swarm.host] if swarm.host else []
         if reasons:
-            responsive = {host: info for host, info in swarm.infos.items() if not info.is_silent}
+            responsive = {host: info for host, info in swarm.infos.items() if not (info.is_silent or info.hung_process)}
             queries.lines.append(say.swarm(swarm.cluster_id) + " will be queried again: " + say.join("; ", reasons))
             queries.again += responsive
             queries.awaited += [info.node_id for info in responsive.values() if info.state in ("manager", *LEADERLESS)]
@@ -338,6 +339,8 @@ def _stray_host(host: str, troubles: Troubles, problem: str) -> StrayHost:
     findings = [_describe(finding) for finding in troubles.findings(host)] if has_swarm else []
     if findings:
         problem = say.text(t"{info.why}, and its swarm is unknown. {say.join(' ', findings)}")
+    elif not problem and (errors := failed_calls(troubles, host)):
+        problem = say.text(t"{info.why}, and {say.join('; ', errors)}")
     return StrayHost(host, info.state, problem, info.facts.engine.root_dir)
 
 

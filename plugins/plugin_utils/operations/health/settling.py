@@ -36,9 +36,14 @@ def disagreements(swarm: Swarm) -> list[str]:
             )
         elif info.state == "manager" and info.node_id not in reachable:
             reasons.append(f"{host} answers as a manager, but is listed as unreachable")
-        elif info.state in LEADERLESS and info.node_id in reachable:
+        elif awaits_leader(info) and info.node_id in reachable:
             reasons.append(say.text(t"{host}: {info.why}, but it is listed as reachable"))
     return reasons
+
+
+def awaits_leader(info: HostInfo) -> bool:
+    """Whether an election could change what a host reports. It does not help an engine that hangs."""
+    return info.state in LEADERLESS and not info.hung_process
 
 
 def _leader_and_reachable(info: HostInfo) -> tuple[str | None, set[str]]:
@@ -61,7 +66,7 @@ def _pending_election(swarm: Swarm) -> list[str]:
 
     A leader may still be elected while a majority is running, or a manager has given no final answer.
     """
-    running = {host: info for host, info in sorted(swarm.infos.items()) if info.state in LEADERLESS}
+    running = {host: info for host, info in sorted(swarm.infos.items()) if awaits_leader(info)}
     managers = max((len(info.known_managers) for info in running.values()), default=0)
     is_undecided = any(info.state != "quorum_lost" for info in running.values())
     if is_undecided or len(running) >= majority(managers):

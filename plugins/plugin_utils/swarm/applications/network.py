@@ -211,6 +211,14 @@ def _link_problem(kind: str, links: t.Sequence[_OverlayLink], message: str, reme
 
 def _unreachable(seen: Observation, links: t.Sequence[_OverlayLink]) -> Problem:
     message = f"no packet crosses the overlay network from {abridged(link.name for link in links)}"
+    without_esp = sorted({end.host for link in links for end in (link.source, link.target) if end.overlay.esp is False})
+    if without_esp and links[0].network.encrypted:
+        message += f'; it is encrypted, and the kernel of {abridged(without_esp)} has no ESP ("protocol not supported")'
+        remedy = (
+            "Install a kernel with the module esp4, or unblock it in /etc/modprobe.d, and then restart the engine. Or "
+            "create the network again without the option encrypted"
+        )
+        return _link_problem(UNREACHABLE, links, message, remedy)
     unannounced = next((link for link in links if link.lacks_endpoint), None)
     suspect = (unannounced or min(links, key=lambda link: link.target.is_manager)).target.host
     is_open = all(proves_open_port(link.source.overlay.networks, link.target.data_path_address) for link in links)

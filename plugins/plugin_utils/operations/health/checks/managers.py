@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 from .....module_utils import say
+from .....module_utils.address import host_of
 from .....module_utils.engine import quorum
 from .....module_utils.engine.model import Node
+from .....module_utils.host.network.own_addresses import is_loopback
 from .....module_utils.listing import counted
 from .....module_utils.workloads.node_map import Machine, Match
 from ....framework.planning import other_swarm
@@ -19,6 +21,7 @@ from ..commands import UNLOCK, rejoin_command, removal_advice
 from ..context import Context
 from ..engine_trouble import CANNOT_START, described_state
 from ..votes import stale_members
+from .advertised import misadvertised_hosts
 
 _RESTART = say.playbook("health", {"health_remedy": "restart"})
 
@@ -124,11 +127,6 @@ def _locked_remedy(context: Context, host: str) -> str:
 
 def check_all_queried(context: Context) -> Findings:
     reachable = [node for node in quorum.managers_of(context.nodes) if node.is_reachable]
-    for host, info in sorted(context.swarm.infos.items()):
-        if info.is_silent and any(context.hosts.get(node.id) == host for node in reachable):
-            what = say.text(t"{info.why}, although the swarm lists it as reachable")
-            remedy = "Repair Ansible's connection to the host, so that its disk can be checked"
-            yield Finding("manager_not_asked", "warning", what, host, remedy=remedy)
     missing = [node.name for node in reachable if node.id not in context.hosts]
     if missing:
         what = f"this play has no host for {counted(len(missing), 'reachable manager')}"
@@ -152,13 +150,17 @@ def check_stays_down(context: Context) -> Findings:
 
 
 def check_addresses(context: Context) -> Findings:
+    misadvertised = misadvertised_hosts(context)
     for node in quorum.managers_of(context.nodes):
         info = context.info_of(node)
-        if info is None or info.facts.addresses is None:
+        if info is None or info.facts.addresses is None or context.name_of(node) in misadvertised:
             continue
         host = context.hosts[node.id]
+        address = host_of(node.manager.address) if node.manager else ""
         expected = context.play.address_of(host)
         for reason in quorum.address_reasons(node, host_addresses=addresses_of(info, expected), expected=expected):
+            if reason.code == "address_not_on_host" and is_loopback(address):
+                continue  # every host has it, though swarm_info does not list it
             if reason.code == "address_dynamic":
                 yield from from_reasons([reason], "warning", host)
             else:

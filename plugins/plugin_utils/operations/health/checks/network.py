@@ -24,6 +24,7 @@ from ....swarm.health.finding import Finding, Findings, from_problem
 from ..blocked_links import Link, LinkEnd, blocked_links
 from ..bridge_routes import bridge_remedy
 from ..context import Context
+from .advertised import misadvertised_hosts
 from .clones import cloned_hosts
 from .managers import renumbered_hosts
 
@@ -44,14 +45,17 @@ _CERTAIN = (network.IPVS_MISSING, network.RULES_MISSING)
 def check_ports(context: Context) -> Findings:
     """Report the network problems that both queries have shown.
 
-    A blocked port, a clone or a lost address is reported in place of the problems that it causes.
+    A blocked port, a clone, a hung engine, or a lost or unusable address is reported in place of the problems that it causes.
     """
-    misaddressed = cloned_hosts(context) | renumbered_hosts(context)
+    misadvertised = misadvertised_hosts(context)
+    hung = {host for host, info in context.swarm.infos.items() if info.hung_process}
+    misaddressed = cloned_hosts(context) | renumbered_hosts(context) | misadvertised | hung
     confused = misaddressed.union(view.host for view in Views(context.swarm.infos).displaced)
     blocked = [
         link
         for link in blocked_links(context)
-        if link.purpose == CLUSTER or confused.isdisjoint((link.source.host, link.target.host))
+        if link.target.host not in misadvertised
+        and (link.purpose == CLUSTER or confused.isdisjoint((link.source.host, link.target.host)))
     ]
     yield from _blocked_ports(context, blocked)
     first = dataclasses.replace(context.swarm, infos={host: context.play.infos[host] for host in context.swarm.infos})
@@ -74,7 +78,10 @@ def _with_advice_to_wait(seen: Observation, problem: Problem) -> Problem:
     """Return the problem with the advice to wait at the start of its remedy, if the overlay networks may still be forming."""
     started = []
     for host in problem.hosts:
-        ports = seen.swarm.infos[host].facts.ports
+        facts = seen.swarm.infos[host].facts
+        if problem.kind == network.UNREACHABLE and facts.overlay and facts.overlay.esp is False:
+            return problem
+        ports = facts.ports
         if ports and ports.gossip_seconds is not None and ports.gossip_seconds < _REJOIN_SECONDS:
             started.append(host)
     if not started or problem.kind not in (network.PEER_MISSING, network.UNRESOLVED, network.UNREACHABLE):

@@ -9,15 +9,21 @@ import typing as t
 
 from .....module_utils import say
 from .....module_utils.engine.model import Node
+from .....module_utils.engine.services.placement import qualifies
+from .....module_utils.engine.services.running_tasks import by_position
 from .....module_utils.workloads.node_map import Machine, Match
 from ....swarm.applications.data_advice import BRING_NODES_BACK
+from ....swarm.applications.tasks import BELOW_REPLICAS
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.repair.advice import CHECK_MOUNT
 from ..blocked_links import cut_off_hosts
 from ..commands import removal_advice
 from ..context import Context
 from ..engine_trouble import described_state
+from .advertised import UNUSABLE, misadvertised_hosts
 from .managers import former_host
+
+_PAUSED = ("ready", "pause")
 
 
 def check_hostnames(context: Context) -> Findings:
@@ -31,13 +37,26 @@ def check_hostnames(context: Context) -> Findings:
             yield Finding("hostname_twice", "warning", what, name, remedy=remedy)
 
 
-def check_workers_queried(context: Context) -> Findings:
-    for node in context.nodes:
-        info = context.info_of(node)
-        if node.state == "ready" and not node.manager and info and info.is_silent and not info.has_full_disk:
-            what = say.text(t"{info.why}, although the swarm lists it as ready")
-            remedy = "Check the host and Ansible's connection to it, so that its disk and its tasks can be checked"
-            yield Finding("worker_not_asked", "warning", what, context.name_of(node), remedy=remedy)
+def check_paused(context: Context) -> Findings:
+    """Report the dead tasks of global services on paused nodes.
+
+    Swarm neither replaces such a task nor counts it as desired (moby/swarmkit manager/orchestrator/global, tickTasks()).
+    """
+    paused = [place for place in context.workloads.places if (place.node.state, place.node.availability) == _PAUSED]
+    for service in context.swarm.view.facts.services or ():
+        spec = context.specs.get(service.id)
+        if not paused or spec is None or service.mode != "global" or service.id in context.workloads.jobs:
+            continue
+        last_tasks = [history[0] for history in by_position(context.histories[service.id], spec)]
+        dead = {task.node_id for task in last_tasks if task.state in ("failed", "complete")}
+        for place in paused:
+            if place.node.id in dead and qualifies(place, spec["TaskTemplate"]):
+                name = context.name_of(place.node)
+                what = say.text(t"its task on {name} has ended, and Swarm starts no other while that node is paused")
+                command = say.command(t"docker node update --availability active {place.node.id}")
+                remedy = say.text(t"Unless the node must stay paused, run on {context.swarm.host}: {command}")
+                severity = "warning" if service.running else "error"
+                yield Finding(BELOW_REPLICAS, severity, what, service.name, remedy=remedy)
 
 
 def check_removed(context: Context) -> Findings:
@@ -82,6 +101,8 @@ def _down_node(context: Context, node: Node, *, is_replaced: bool, cut_off: t.Co
         what = say.text(t"{what} ({described_state(info)})")
     if context.fix_first(node):
         remedy = context.fix_first(node)
+    elif info and info.state in ("worker", "pending") and misadvertised_hosts(context):
+        remedy = f"Fix {UNUSABLE} first"
     elif context.hosts.get(node.id) in cut_off:
         remedy = "Fix cluster_port_blocked"
     elif info and info.state == "pending":

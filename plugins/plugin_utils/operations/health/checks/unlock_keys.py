@@ -11,6 +11,8 @@ from ....framework.keys.rotation import ROTATE_KEY, STORE_KEY
 from ....swarm.health.finding import Finding, Findings
 from ..context import Context
 
+KEY_UNCHECKED = "unlock_key_unchecked"
+
 
 def check_escrowed(context: Context) -> Findings:
     if not context.cluster or not context.cluster.autolock:
@@ -24,7 +26,7 @@ def check_escrowed(context: Context) -> Findings:
         yield Finding("escrow_not_configured", "info", what, remedy=remedy)
     elif not key.unlock_key_fingerprint:
         what = say.text(t"could not check whether the unlock key is in the escrow: {key.msg or 'no answer'}")
-        yield Finding("unlock_key_unchecked", "warning", what, remedy="Fix this, then run again")
+        yield Finding(KEY_UNCHECKED, "warning", what, remedy="Fix this, then run again")
     elif key.current_entry is None:
         what = say.text(
             t"the current unlock key {say.key(key.unlock_key_fingerprint)} is not in the escrow: managers that restart may stay locked"

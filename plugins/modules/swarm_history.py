@@ -246,7 +246,7 @@ def list_changes(host: Host) -> HistoryResult:
             bool,
             attempted=f"read the log in {host.state.path}",
             timeout=10,
-            tolerate=(BadArchive, FileNotFoundError),  # its engine may be writing a record, or replacing a snapshot
+            tolerate=(BadArchive,),  # its engine may be writing the last record
         )
     log = finder.log
     known = log.names()

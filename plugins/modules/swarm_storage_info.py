@@ -62,6 +62,13 @@ storage:
       type: list
       elements: str
       version_added: 1.3.0
+    changed_mounts:
+      description:
+        - The writable mounts of its task containers, for the targets at which a service had data that no container uses now.
+        - Each has C(service), C(task), C(created), C(image), C(target) and C(source).
+      type: list
+      elements: dict
+      version_added: 2.0.0
     undecided:
       description: The volumes and paths on which a restore has found other content than their copy. Parked services wait for a choice.
       type: list
@@ -98,6 +105,9 @@ storage:
           type: list
           elements: str
           version_added: 1.4.0
+        is_in_use: {description: "Whether it has data, and a running container can write to it.", type: bool, version_added: 2.0.0}
+        sampled_size: {description: "The bytes in its first files, if it may have replaced other data or been replaced.", type: int, version_added: 2.0.0}
+        copied_from: {description: The volumes and paths whose files were found in it., type: list, elements: str, version_added: 2.0.0}
         claimed_by:
           description: Empty in this result. A restore enters the tasks, such as V(db.1), whose data this is in its recovery point.
           type: list

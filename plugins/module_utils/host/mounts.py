@@ -33,6 +33,7 @@ class _Mount:
     point: Path
     file_system: str = ""  #: its type
     origin: str = ""  #: what was mounted, such as a device or `server:/export`
+    is_deleted: bool = False  #: whether the mounted file or directory has been deleted
 
 
 def is_within(path: Path, tree: Path) -> bool:
@@ -74,6 +75,10 @@ class Mounts:
         shown = {Extent(mount.source.device, mount.source.path / path.relative_to(mount.point)) for mount in above}
         return shown - {self._extent(path)}
 
+    def deleted_points(self) -> set[Path]:
+        """Return the mount points that show a file or a directory which has been deleted since."""
+        return {mount.point for mount in self._all if mount.is_deleted}
+
     def _extent(self, path: Path) -> Extent:
         """Return the device and the path within it that a path leads to: a mount hides earlier mounts below its point."""
         mount = _Mount("", "", Extent("", Path("/")), Path("/"))  # the table of a chroot may lack the root
@@ -92,7 +97,7 @@ def _parse(line: bytes) -> _Mount:
     own, parent, device, root, point = map(_unescaped, fields[:5])
     described = fields.index(b"-", 6) + 1  # a hyphen ends the optional fields
     file_system, origin = map(_unescaped, fields[described : described + 2])
-    return _Mount(own, parent, Extent(device, Path(root)), Path(point), file_system, origin)
+    return _Mount(own, parent, Extent(device, Path(root)), Path(point), file_system, origin, root.endswith("//deleted"))
 
 
 def _unescaped(field: bytes) -> str:

@@ -192,6 +192,7 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
         "ID": service["ID"],
         "UpdateStatus": _only(service.get("UpdateStatus") or {}, "State"),
         "Endpoint": _only(service.get("Endpoint") or {}, "Ports"),
+        **_previous_mounts(service),
         "Spec": {
             **_only(spec, "Name", "Mode", "EndpointSpec", "UpdateConfig"),
             PURPOSE: purpose_of(spec).value,
@@ -199,10 +200,24 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
             "TaskTemplate": {
                 **_only(template, "Placement", "RestartPolicy", "Resources"),
                 "LogDriver": _only(template.get("LogDriver") or {}, "Name"),
-                "ContainerSpec": {"Mounts": [_mount_without_secrets(mount) for mount in mounts_of(spec)]},
+                "ContainerSpec": _container_without_secrets(spec),
             },
         },
     }
+
+
+def _container_without_secrets(spec: Json) -> dict[str, t.Any]:
+    mounts = [_mount_without_secrets(mount) for mount in mounts_of(spec)]
+    return {**_only(spec["TaskTemplate"].get("ContainerSpec") or {}, "Image"), "Mounts": mounts}
+
+
+def _previous_mounts(service: Json) -> dict[str, t.Any]:
+    """Return the image and mounts of a service before its last update, with the time of that, if it has lost a mount."""
+    previous = service.get("PreviousSpec") or {}
+    changed = (service.get("UpdateStatus") or {}).get("StartedAt") or service.get("UpdatedAt")
+    if not changed or all(mount in mounts_of(service["Spec"]) for mount in mounts_of(previous)):
+        return {}
+    return {"PreviousMounts": {"Image": "", **_container_without_secrets(previous), "Until": changed}}
 
 
 def _is_public(label: str) -> bool:

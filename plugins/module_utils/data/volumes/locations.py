@@ -14,7 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ...encoding import Json
-from ...engine.services.storage import LocalData, bound_path, leads_to_system_path, paths_overlap
+from ...engine.services.storage import LocalData, bound_path, is_anonymous_name, leads_to_system_path, paths_overlap
 from ...errors import Refused
 from ...host.disk import sync_directory
 from ...workloads.workload import volumes_of
@@ -104,8 +104,7 @@ def obstacle_of(volume: Json, shared: t.Container[str]) -> str:
         return "network volume"
     if options.get("type") and not bound_path(options):
         return f"volume that the engine mounts (type {options['type']})"
-    name = volume["Name"]
-    return ANONYMOUS if len(name) == 64 and set(name) <= set("0123456789abcdef") else ""
+    return ANONYMOUS if is_anonymous_name(volume["Name"]) else ""
 
 
 class Volumes:

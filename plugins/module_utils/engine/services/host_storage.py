@@ -31,6 +31,18 @@ class TaskContainer:
 
 
 @dataclasses.dataclass(frozen=True)
+class TaskMount:
+    """A volume or a path to which the container of a task can write, or could before it ended."""
+
+    service: str  #: ID
+    task: str  #: ID
+    created: int  #: the container, in seconds since 1970
+    image: str
+    target: str
+    source: str
+
+
+@dataclasses.dataclass(frozen=True)
 class DataCopy:
     """A volume or the source of a bind mount on one host. Times are in seconds since 1970, and 0 if they are unknown."""
 
@@ -45,6 +57,11 @@ class DataCopy:
     chosen: int = 0
     chosen_for: t.Sequence[str] = ()
     claimed_by: t.Sequence[str] = ()  #: the tasks, as SERVICE.SLOT, for which a recovery point counts this copy
+    is_in_use: bool = False  #: whether it has content, and a running container can write to it
+    sampled_size: int = (
+        0  #: bytes in its first files, if it was compared with another copy (data/volumes/successors.py)
+    )
+    copied_from: t.Sequence[str] = ()  #: the volumes and paths whose files that comparison has found in it
 
     @property
     def since(self) -> int:
@@ -67,13 +84,16 @@ class HostStorage:
     copies: t.Sequence[DataCopy] = ()
     guarded: t.Sequence[str] = ()  #: the volumes that cannot be mounted until a restore brings their data
     undecided: t.Sequence[str] = ()  #: the volumes and paths on which a restore has found other content than their copy
+    #: The mounts of its task containers, for the targets at which a service had data that no container uses now.
+    changed_mounts: t.Sequence[TaskMount] = ()
 
     @classmethod
     def from_facts(cls, facts: Json) -> HostStorage:
         try:
             tasks = [TaskContainer(**task) for task in facts["tasks"]]
             copies = [DataCopy(**copy) for copy in facts.get("copies") or ()]
-            return cls(**{**facts, "tasks": tasks, "copies": copies})
+            mounts = [TaskMount(**mount) for mount in facts.get("changed_mounts") or ()]
+            return cls(**{**facts, "tasks": tasks, "copies": copies, "changed_mounts": mounts})
         except (KeyError, TypeError) as error:
             remedy = "Pass the value 'storage' that swarm_storage_info returns for each host"
             raise Refused("read host_storage", f"an entry has the wrong form ({error})", remedy) from error

@@ -75,6 +75,11 @@ class LocalData:
         return f"volume/{self.source}" if self.kind == "volume" else self.source
 
 
+def data_named(source: str) -> LocalData:
+    """Return the data with the name of a volume, or with a path."""
+    return LocalData("bind mount" if source.startswith("/") else "volume", source)
+
+
 @dataclasses.dataclass(frozen=True)
 class AnonymousVolume:
     """An anonymous volume to which a running task has written. Its successor gets an empty one, even on the same node."""
@@ -158,6 +163,16 @@ def is_anonymous(mount: Json) -> bool:
     """Whether a mount is a volume that is new for each task, on any node."""
     source = mount.get("Source") or ""
     return mount.get("Type") == "volume" and (not source or _PER_TASK.search(source) is not None)
+
+
+def is_anonymous_name(volume: str) -> bool:
+    """Whether the engine has made up the name of a volume."""
+    return re.fullmatch("[0-9a-f]{64}", volume) is not None
+
+
+def with_only_mount(spec: Json, mount: Json) -> Json:
+    """Return the spec of a service with one mount in place of its container."""
+    return {**spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
 
 
 def local_data(

@@ -31,7 +31,7 @@ from ...data.store.entries import sample_last_change
 from ...data.store.repository import STREAM, DataSnapshot
 from ...data.store.streams import store_chunks
 from ...data.volumes.lineage import write_lineage
-from ...data.volumes.locations import Location, Volumes, name_of
+from ...data.volumes.locations import Location, Volumes, name_of, service_of
 from ...data.volumes.lock import hold_data_lock
 from ...data.volumes.parent_directories import describe_parents
 from ...data.volumes.restore_records import RestoreRecords
@@ -49,7 +49,7 @@ from ...moment import moment, moment_text
 from ...parsing.excludes import Excludes
 from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
-from ..hosts.task_mounts import covered_mounts
+from ..hosts.task_mounts import covered_mounts, deleted_mounts
 from .file_backup import SMALL_BYTES, FileBackup, FileBackupOutcome
 from .image_backup import store_image
 from .pause import LIVE_LABEL, Pause
@@ -270,8 +270,18 @@ class DataBackup:
         covered = covered_mounts(self._host.engine, self._host.engine.containers())
         return {real_path(mount["Source"]): name_of(container) for container, mount in covered if mount.get("RW")}
 
+    @functools.cached_property
+    def _orphaned_writers(self) -> dict[Path, str]:
+        """Map each directory that was deleted under a running task which writes to it, by real path, to that container."""
+        tasks = filter(service_of, self._host.engine.containers())
+        deleted = deleted_mounts(self._host.engine, tasks)
+        return {real_path(mount["Source"]): name_of(container) for container, mount in deleted if mount.get("RW")}
+
     def _item(self, location: Location, given: Json, private: PrivatePlaces, *, is_dumped: bool) -> Item:
         attempted = f"back up {location}"
+        if writer := self._orphaned_writers.get(location.path):
+            cause = f"it was deleted after {writer} had started, which therefore sees no files there"
+            raise Refused(attempted, cause, "Restore the data, or restart the task to keep the directory as it is now")
         if not location.path.exists():
             raise Refused(attempted, f"{location.path} does not exist", self._remedy_for_missing(location))
         if not is_dumped and (writer := self._hidden_writers.get(location.path)):

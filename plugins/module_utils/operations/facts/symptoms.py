@@ -11,6 +11,7 @@ import re
 import typing as t
 from pathlib import Path
 
+from ...data.volumes.successors import source_of
 from ...encoding import Json
 from ...engine.client import Engine
 from ...engine.model import TASK_ID_LABEL
@@ -21,7 +22,7 @@ from ...host import boot
 from ...module import Host
 from ...results.info import Crash, SymptomsInfo
 from ...workloads.workload import volumes_of
-from ..hosts.task_mounts import covered_mounts, inspect_container
+from ..hosts.task_mounts import covered_mounts, deleted_mounts, inspect_container
 
 #: The status in a listing. The engine counts minutes up to an hour (docker/go-units, HumanDuration).
 _RECENT_ERROR = re.compile(r"Exited \([1-9]\d*\) .*(second|minute)")
@@ -45,7 +46,7 @@ def host_symptoms(host: Host, services: t.Iterable[Json]) -> SymptomsInfo:
 
 
 def symptom_facts(engine: Engine) -> SymptomsInfo:
-    """Gather the symptoms of this node's tasks. Only suspect containers are inspected."""
+    """Gather the symptoms of this node's tasks."""
     tasks = {
         container["Labels"][TASK_ID_LABEL]: container
         for container in engine.containers()
@@ -57,7 +58,10 @@ def symptom_facts(engine: Engine) -> SymptomsInfo:
     ip_forward = None
     with contextlib.suppress(OSError):
         ip_forward = _IP_FORWARD.read_bytes().strip() != b"0"
-    return SymptomsInfo(crashes, _covered_mounts(engine, tasks), ip_forward)
+    deleted: dict[str, list[str]] = {}
+    for container, mount in deleted_mounts(engine, tasks.values()):
+        deleted.setdefault(container["Labels"][TASK_ID_LABEL], []).append(source_of(mount))
+    return SymptomsInfo(crashes, _covered_mounts(engine, tasks), ip_forward, deleted_mounts=deleted)
 
 
 def _crashes(engine: Engine, tasks: t.Mapping[str, Json]) -> t.Iterator[Crash]:

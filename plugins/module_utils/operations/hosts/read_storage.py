@@ -13,6 +13,7 @@ from pathlib import Path
 from ...data.volumes.copy_ages import read_copies
 from ...data.volumes.locations import content_path, obstacle_of, service_of
 from ...data.volumes.restore_records import RestoreRecords
+from ...data.volumes.successors import changed_mounts, with_comparisons
 from ...data.volumes.volume_guard import guarded_volumes
 from ...encoding import Json
 from ...engine.client import PATIENT, Engine
@@ -61,6 +62,8 @@ def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostS
     shared = shared_storage(engine)
     containers = engine.containers()
     contents = {volume["Name"]: content_path(volume) for volume in listed if not obstacle_of(volume, shared)}
+    copies = read_copies(root, contents, [*paths, *_bound_by_tasks(containers)], shared)
+    mounts = changed_mounts(containers)
     return HostStorage(
         hostname=local.hostname,
         node_id=local.node_id,
@@ -69,7 +72,8 @@ def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostS
         shared=shared,
         tasks=_task_containers(containers),
         containers=engine.plain_containers(),
-        copies=read_copies(root, contents, [*paths, *_bound_by_tasks(containers)], shared),
+        copies=with_comparisons(copies, containers, mounts, contents),
+        changed_mounts=mounts,
         guarded=guarded_volumes(root),
         undecided=records.undecided_sources,
     )

@@ -24,6 +24,7 @@ from ...workloads.workload import volumes_of
 
 #: In the data root (docs/reference/labels_and_host_files.md).
 _RECORD = "quorate-swarm-mounts.json"
+_PROCESSES = Path("/proc")
 
 
 def inspect_container(engine: Engine, container: Json) -> Json:
@@ -54,6 +55,24 @@ def covered_mounts(engine: Engine, containers: t.Iterable[Json]) -> t.Iterator[t
                     own = Mounts(Path(f"/proc/{inspect_container(engine, container)['State']['Pid']}/mountinfo"))
                     if own.extents(Path(mount["Destination"]))[0] in covered:
                         yield container, mount
+
+
+def deleted_mounts(engine: Engine, containers: t.Iterable[Json]) -> t.Iterator[tuple[Json, Json]]:
+    """Yield each container with a mounted directory that was deleted on the host, even if that path exists again.
+
+    A deleted file is left out: editors replace files, and the container can still use the old one.
+    """
+    for container in containers:
+        mounts = list(_data_mounts(container))
+        if not mounts:
+            continue
+        with contextlib.suppress(EngineError, OSError):  # it has just ended
+            process = _PROCESSES / str(inspect_container(engine, container)["State"]["Pid"])
+            deleted = Mounts(process / "mountinfo").deleted_points()
+            for mount in mounts:
+                target = Path(mount["Destination"])
+                if target in deleted and (process / "root" / target.relative_to("/")).is_dir():
+                    yield container, mount
 
 
 def data_mount_points(engine: Engine) -> list[str]:

@@ -17,9 +17,12 @@ from ....module_utils.results.archive_fetch import FetchedArchive
 from ....module_utils.results.backup import BackupResult
 from ....module_utils.results.data_backup import DataBackupResult
 from ....module_utils.results.engine_setup import EngineSetup
+from ....module_utils.workloads.former_mounts import LeftData, Migration, MountHistory
+from ...framework.planning.accepted_findings import AcceptedFindings
 from ...framework.planning.plan import Play
 from ...framework.planning.swarms import Swarm
 from ...stores.points.backup.ledger import LedgerComparison
+from ...stores.points.backup.left_mounts import LEFT_MOUNT, LeftMounts
 from ...stores.points.point.manifest import (
     SHARED_STORE,
     BindSource,
@@ -77,6 +80,23 @@ class NewPoint:
     def comparison(self) -> LedgerComparison:
         """The comparison with the swarm's ledger. The repository must have been opened."""
         return LedgerComparison(self.selection, self.ledger, self.give_up, self.id)
+
+    @functools.cached_property
+    def _mounts(self) -> MountHistory:
+        return self._swarm.mount_history(self.ledger.mounts)
+
+    @functools.cached_property
+    def _left(self) -> list[LeftData]:
+        accepted = AcceptedFindings(self.shared.swarm_accepted_findings)
+        return [left for left in self._mounts.left() if not accepted.covers(LEFT_MOUNT, left.former.service)]
+
+    @functools.cached_property
+    def left_mounts(self) -> list[LeftMounts]:
+        """The data that services have certainly left by changing their mounts, if some recovery point has data of theirs."""
+        protected = {use.service for item in self.selection.wanted for use in item.uses}
+        protected.update(claim.service for known in self.ledger.data for claim in known.claims)
+        grouped = LeftMounts.by_service(self._left, self._swarm.workloads)
+        return [left for left in grouped if left.is_certain and left.service in protected]
 
     @property
     def ledger(self) -> Ledger:
@@ -159,6 +179,8 @@ class NewPoint:
             self.images.selected.intersection(name for image in images for name in image.services)
             | self.images.undumped,
         )
+        unsettled = (left.former for left in self._left if left.migration is not Migration.POSSIBLE)
+        ledger = dataclasses.replace(ledger, mounts=[*self._mounts.current(self._created), *unsettled])
         point = Point(
             id=self.id,
             created=self._created,
@@ -174,6 +196,8 @@ class NewPoint:
                 *archive_failures,
                 *self.selection.failures,
                 *self.comparison.failures,
+                # Without the remedy: health repeats this after the service has gone back.
+                *(say.text(t"Service {left.service} has left its data: {left.what}.") for left in self.left_mounts),
                 *self.images.failures,
                 *self._node_failures(copies, images),
             ],
@@ -184,7 +208,7 @@ class NewPoint:
             standalone={key: facts.standalone for key, facts in self._swarm.facts.items() if facts.standalone},
             routes=mount_routes(self.selection),
             bind_sources=list(dict.fromkeys(self._bind_sources())),
-            needs=needs_of(self.selection, self.comparison),
+            needs=needs_of(self.selection, self.comparison, self.left_mounts),
             engines=dict(self._engines()),
             engine_uses=self._swarm.swarm.view.facts.engine_uses,
             added=sum(result.added for result in self.results.values()),

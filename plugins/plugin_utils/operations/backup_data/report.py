@@ -173,6 +173,7 @@ def _report_point(play: Play, new: NewPoint, summary: Plan) -> PointStats:
         *opened.notes,
         *new.selection.notes,
         *new.comparison.notes,
+        *(say.text(t"Service {left.service} runs without its data. {left.remedy}") for left in new.left_mounts),
         *suspect_warnings(point),
         *new.image_notes(),
         *(note for result in results for note in result.notes),

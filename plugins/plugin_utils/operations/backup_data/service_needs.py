@@ -16,8 +16,9 @@ from ....module_utils.encoding import Json
 from ....module_utils.engine.services import storage
 from ....module_utils.listing import size_text
 from ...stores.points.backup.ledger import LedgerComparison
+from ...stores.points.backup.left_mounts import LeftMounts
 from ...stores.points.point.manifest import Use
-from ...stores.points.point.needs import HIDDEN, IMAGE_STORE, DataNeed, Needs, ServiceNeeds
+from ...stores.points.point.needs import HIDDEN, IMAGE_STORE, UNMOUNTED, DataNeed, Needs, ServiceNeeds
 from ...stores.points.sources.read_only import belongs_to_system
 from ...stores.points.sources.selection import DataSelection
 from ...stores.points.sources.services import Service
@@ -32,7 +33,7 @@ _ON_EVERY_HOST = re.compile(
 )
 
 
-def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
+def needs_of(selection: DataSelection, comparison: LedgerComparison, left_mounts: t.Iterable[LeftMounts] = ()) -> Needs:
     swarm = selection.swarm
     emptied = registries_that_lose_images(selection)
     found = {}
@@ -48,6 +49,9 @@ def needs_of(selection: DataSelection, comparison: LedgerComparison) -> Needs:
     for lost in comparison.lost:
         need = DataNeed("", lost.data.kind, lost.data.source, lost.mount["Source"], list(lost.slots))
         found[lost.service.name].data.append(need)
+    for mounts in left_mounts:
+        for source in sorted({left.former.source for left in mounts.left}):
+            found[mounts.service].data.append(DataNeed("", UNMOUNTED, source))
     for hidden in selection.hidden_volumes:
         reason = "the service has written to it, and each new task starts with an empty one"
         if hidden.hidden_size:

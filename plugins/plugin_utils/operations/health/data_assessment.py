@@ -20,10 +20,11 @@ from ...stores.points.restore.moved_tags import MovedTags
 from ...stores.points.results import BackupStatus, SwarmBackups
 from ...stores.points.sources.selection import DataSelection
 from ...stores.points.sources.swarm_data import SwarmData
+from ...swarm.applications.observation import Observation
 from ...swarm.health.finding import Finding
 from ...swarm.health.result import DataHealth, SwarmHealth
 from .assessment import with_findings
-from .checks import data_backups
+from .checks import data_backups, mounted_data
 from .checks.backups import archive_hours
 from .options import HealthOptions
 from .revision import counting_archive_of, with_moved_tag, with_saved_image
@@ -48,6 +49,8 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
             earlier = [with_saved_image(finding, held.services, backups.points[0]) for finding in earlier]
             tags = MovedTags(held, backups.points[0])
             earlier = [with_moved_tag(finding, tags) for finding in earlier]
+            mounted = mounted_data.check_mounted_data(Observation(play, swarm), backups.points[0])
+            earlier = [*mounted, *(finding for finding in earlier if finding.id not in mounted_data.FINDINGS)]
         selection = DataSelection(held, play.shared)
         findings += data_backups.check_lost(LedgerComparison(selection, ledger_of(backups.points), [], "").lost)
         data = dataclasses.replace(data, volumes=volumes_of(selection, backups, play.now))

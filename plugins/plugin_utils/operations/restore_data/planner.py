@@ -48,7 +48,15 @@ from ...swarm.applications.check import Expected
 from ...swarm.applications.phases import ApplicationsPlan, add_application_check
 from ...swarm.recovery import recreation
 from .image_restore import ImageRestore, current_image, parse_request
-from .live_coverage import coverage_lines, refuse_missed_tasks, refuse_substitutes
+from .live_coverage import (
+    absent_services,
+    coverage_lines,
+    recreate_command,
+    refuse_missed_tasks,
+    refuse_substitutes,
+    refuse_unmounted,
+    with_renamed_services,
+)
 from .options import RestoreDataOptions
 from .verdict import HostResults, failure_clause, outcome_sentence, previous_data_lines, service_lines
 
@@ -113,6 +121,7 @@ class RestoreDataPlan(Restarted):
     #: if the run is confirmed and no other host could start in vain.
     checks_first: bool = True
     kept_offers: dict[str, list[str]] = dataclasses.field(default_factory=dict)  #: see kept_copy_offers()
+    absent: list[str] = dataclasses.field(default_factory=list)  #: the named services that do not exist
 
 
 @dataclasses.dataclass(frozen=True)
@@ -178,7 +187,8 @@ def plan(play: Play) -> RestoreDataPlan:
     named = [name for name in named if not (alone.has_only_images(name) or has_only_optional(name, point, swarm))]
     choice = CopyChoice(point, play.shared.swarm_data_from)
     omitted_nodes = succession.given - succession.hosts.keys()
-    selected = choice.selected(named, omitted_nodes, ATTEMPTED)
+    with_data = with_renamed_services(swarm, point, named)
+    selected = choice.selected(with_data, omitted_nodes, ATTEMPTED)
     reminders = []
     if selected and not options.network:
         reminders = restoring.network_lines(point, selected)
@@ -194,8 +204,9 @@ def plan(play: Play) -> RestoreDataPlan:
     if not (undo or chosen.is_exact):
         refuse_substitutes(point, targets, play.shared.swarm_data_points)
     if not undo:
+        refuse_unmounted(swarm, point, targets, named)
         refuse_missed_tasks(swarm, point, live, succession, play)
-        reminders += dict.fromkeys(coverage_lines(swarm, live, named))
+        reminders += dict.fromkeys(coverage_lines(swarm, point, live, [*named, *with_data]))
     in_place = in_place_request((selector.text for selector in named), undo) if options.in_place or undo else None
     kept = KeptChoice(point, [target.copy for target in targets], play.shared.swarm_recovery_point, in_place)
     by_id = {service.facts.id: service for service in swarm.services.values()}
@@ -268,6 +279,7 @@ def plan(play: Play) -> RestoreDataPlan:
         details=details_among(lines),
         network={host: sorted(names) for host, names in live.network.names.items()},
         reminders=reminders,
+        absent=[] if undo else absent_services(swarm, point, live, named),
         kept_offers={} if undo else kept_copy_offers(play, chosen, [target.copy for target in targets]),
         checks_first=play.check or play.needs_confirmation or len(by_host) > 1 or bool(in_place),
     )
@@ -500,6 +512,12 @@ def report(play: Play) -> Plan:
         summary.failures += [say.text(t"{started.cause or 'The manager did not answer'}."), _RUN_AGAIN]
     elif checked := play.outcome("applications", ApplicationsPlan).value:
         summary.failures += checked.failures
+    if planned.absent:
+        failing.update(planned.absent)
+        names = ", ".join(planned.absent)
+        summary.failures.append(
+            say.text(t"No service runs on the data. Recreate {names}: {recreate_command(planned.absent)}")
+        )
     results = {host: outcome.value for host, outcome in play.outcomes(_last_move(play), DataRestoreResult).items()}
     if all(steps.has_only_optional_work for steps in planned.steps.values()):
         for host, result in results.items():

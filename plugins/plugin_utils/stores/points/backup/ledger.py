@@ -63,6 +63,7 @@ def ledger_of(points: t.Iterable[Point]) -> Ledger:
         ledger.given_up,
         [] if without_ledger else ledger.bare_nodes,
         ledger.optional,
+        ledger.mounts,
     )
 
 
@@ -302,7 +303,9 @@ class LedgerComparison:
         certain: list[MissingData] = []
         suspected: list[MissingData] = []
         for located in self._located:
-            if located.service in self._jobs:
+            if (
+                located.service in self._jobs or located.service not in self._swarm.services
+            ):  # it is newer than its facts
                 continue
             task = located.as_server or located
             service = self._swarm.services[task.service]

@@ -25,6 +25,7 @@ from .....module_utils.parsing.json_documents import REPLY_SIZE, BadJson, parse_
 from .....module_utils.results.data_backup import StoredData
 from .....module_utils.results.data_info import Revision, StandaloneContainer
 from .....module_utils.results.engine_setup import EngineSetup, EngineUse
+from .....module_utils.workloads.former_mounts import FormerMount
 from ....framework.planning.decoding import BadResult, decode
 from .needs import Needs
 
@@ -283,6 +284,8 @@ class Ledger:
     #: IDs of the nodes that had no data to back up when a backup last saw them.
     bare_nodes: list[str] = dataclasses.field(default_factory=list)
     optional: list[OptionalPath] = dataclasses.field(default_factory=list)
+    #: The mounts to which services write, and those whose data they have left; empty before release 2.0.0.
+    mounts: list[FormerMount] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -14,6 +14,8 @@ VERSION = 1
 HIDDEN = "anonymous volume at"
 #: The kind of a need whose source is the directory of a registry's images in the container.
 IMAGE_STORE = "image store at"
+#: The kind of a need whose source is a volume or a path that the service has left by changing its mounts.
+UNMOUNTED = "unmounted"
 
 
 @dataclasses.dataclass(frozen=True)

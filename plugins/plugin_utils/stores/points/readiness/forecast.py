@@ -15,7 +15,7 @@ from .....module_utils.parsing.excludes import Excludes
 from ....framework.planning.plan import Play
 from ..choice.succession import Succession
 from ..point.manifest import Copy, Point, days_between
-from ..point.needs import VERSION, DataNeed, ServiceNeeds
+from ..point.needs import UNMOUNTED, VERSION, DataNeed, ServiceNeeds
 from ..point.path_index import PathIndex
 from ..point.readiness import RETURNS, RETURNS_OLDER, WILL_NOT_RETURN, Readiness, RecoveryGap, ServiceReadiness
 from ..restore.image_outlook import image_outlook
@@ -142,6 +142,8 @@ class _BlankRestore:
     def _missing(self, service: str, need: DataNeed) -> RecoveryGap:
         node = say.node(self._point.hostname(need.node_id))
         name = say.text(t"{need.data} of {node}") if need.node_id else str(need.data)
+        if need.kind == UNMOUNTED:
+            return RecoveryGap(need.source, f"it no longer mounts {need.source}, which has its data", _BACK_UP)
         if need.reason:
             return RecoveryGap(need.source, say.text(t"{name} is not backed up ({need.reason})"), need.remedy)
         if service in self._plan.refused_services:

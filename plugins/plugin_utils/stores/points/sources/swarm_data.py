@@ -18,6 +18,7 @@ from .....module_utils.data.volumes.locations import ANONYMOUS
 from .....module_utils.encoding import Json
 from .....module_utils.engine.model import Node
 from .....module_utils.engine.services import storage
+from .....module_utils.engine.services.host_storage import HostStorage
 from .....module_utils.engine.services.placement import qualifies
 from .....module_utils.engine.services.storage import LocalData
 from .....module_utils.errors import Refused
@@ -26,6 +27,7 @@ from .....module_utils.parsing.lists import parse_list
 from .....module_utils.results.data_info import DataInfo
 from .....module_utils.results.storage_info import StorageInfo
 from .....module_utils.workloads.data_location import Claims, TaskData, locate_data
+from .....module_utils.workloads.former_mounts import FormerMount, MountHistory
 from ....framework.planning.plan import Play
 from ....framework.planning.swarm_workloads import workloads_of
 from ....framework.planning.swarms import Swarm, hosts_of
@@ -123,8 +125,7 @@ class SwarmData:
     def is_declared(self, service: Service, name: str) -> bool:
         """Whether the user has declared a volume or a path disposable or shared for a service."""
         mount = {"Type": "volume", "Source": name}
-        alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
-        return not storage.local_data(alone, self.workloads.policy)
+        return not storage.local_data(storage.with_only_mount(service.spec, mount), self.workloads.policy)
 
     @functools.cached_property
     def named_paths(self) -> dict[str, Selector]:
@@ -176,8 +177,19 @@ class SwarmData:
     def locate(self, claims: Claims | None = None) -> list[TaskData]:
         """Find the node with the current data of each task."""
         tasks = [task for service in self.services.values() for task in service.facts.tasks]
-        hosts = {node_id: facts.storage for node_id, facts in self.facts.items() if facts.storage}
-        return locate_data(dataclasses.replace(self.workloads, tasks=tasks), hosts, claims)
+        return locate_data(dataclasses.replace(self.workloads, tasks=tasks), self._storage, claims)
+
+    def mount_history(self, recorded: t.Iterable[FormerMount]) -> MountHistory:
+        """Compare the mounts of the services with their former ones, given those that a recovery point knows."""
+        applications = self.swarm.view.facts.applications
+        tasks = applications.history if applications else ()
+        return MountHistory(
+            dataclasses.replace(self.workloads, tasks=tasks or self.workloads.tasks), self._storage, recorded
+        )
+
+    @property
+    def _storage(self) -> dict[str, HostStorage]:
+        return {node_id: facts.storage for node_id, facts in self.facts.items() if facts.storage}
 
     def eligible_nodes(self, service: Service) -> list[Node]:
         """Return the nodes that meet the constraints of a service, whatever their state."""
@@ -294,7 +306,7 @@ class SwarmData:
         for service, mount, use in self.mounts.uses_of(data, node):
             uses.append(use)
             obstacle = obstacle or (ANONYMOUS if storage.is_anonymous(mount) else "")
-            alone = {**service.spec, "TaskTemplate": {"ContainerSpec": {"Mounts": [mount]}}}
+            alone = storage.with_only_mount(service.spec, mount)
             is_local |= bool(
                 storage.local_data(alone, policy, values=service.values(node, next(iter(use.slots), None)))
             )

@@ -35,3 +35,21 @@ def test_the_disks_of_writers_are_remembered_until_the_node_is_back(tmp_path, mo
     host.engine.containers.return_value = []
     assert task_mounts.remember_mount_points(host, drained=True) == ["/mnt/bound", "/mnt/data"]
     assert task_mounts.remember_mount_points(host, drained=False) == []
+
+
+def test_a_deleted_directory_is_reported_but_not_a_replaced_file(tmp_path, monkeypatch):
+    monkeypatch.setattr(task_mounts, "_PROCESSES", tmp_path)
+    for name in ("data", "deleted"):
+        (tmp_path / "7/root" / name).mkdir(parents=True)
+    (tmp_path / "7/root/config").touch()
+    (tmp_path / "7/mountinfo").write_text(
+        "8 7 8:1 /srv/data//deleted /data rw - ext4 /dev/sda1 rw\n"
+        "9 7 8:1 /srv/config//deleted /config rw - ext4 /dev/sda1 rw\n"
+        "10 7 8:1 /srv/deleted /deleted rw - ext4 /dev/sda1 rw\n"
+    )
+    engine = mock.Mock(**{"call.return_value": {"State": {"Pid": 7}}})
+    mounts = [
+        {"Type": "bind", "Source": f"/srv{path}", "Destination": path} for path in ("/data", "/config", "/deleted")
+    ]
+    containers = [{"Id": state, "State": state, "Mounts": mounts} for state in ("running", "exited")]
+    assert list(task_mounts.deleted_mounts(engine, containers)) == [(containers[0], mounts[0])]

@@ -1,0 +1,228 @@
+# Copyright: (c) 2026, the quorate.swarm contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the data that a service has left behind by changing its mounts. Pure.
+
+A service has left a volume or a path if that still has content, no service writes to it, and what the service has mounted
+at the same target since has not got its data. The new source has the data if it was filled before the change, or has the
+files of the old one (data/volumes/successors.py). After a change of image, which may store the data in another form, half
+of the size leaves the question open.
+"""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import enum
+import fnmatch
+import glob
+import posixpath
+import typing as t
+
+from ..encoding import Json
+from ..engine.model import Task
+from ..engine.services import storage
+from ..engine.services.host_storage import DataCopy, HostStorage
+from ..engine.services.running_tasks import by_service
+from ..engine.services.storage import LocalData
+from ..moment import moment_text, seconds_of
+from ..parsing.image_reference import ImageReference
+from .workload import Workloads
+
+#: Seconds by which the update of a service precedes its first task, at most, after rounding to whole seconds.
+_UPDATE_LEAD = 2
+
+
+@dataclasses.dataclass(frozen=True)
+class FormerMount:
+    """A volume or a path to which a service has written."""
+
+    service: str  #: name
+    target: str
+    node_id: str
+    source: str
+    until: str  #: the last time at which the service is known to have had this mount
+    image: str = ""  #: that of the service then
+
+    @property
+    def data(self) -> LocalData:
+        return storage.data_named(self.source)
+
+
+class Migration(enum.Enum):
+    """Whether the data of a former mount has come along."""
+
+    MISSED = enum.auto()
+    POSSIBLE = enum.auto()  #: the new source may have it in another form
+    UNSEEN = enum.auto()  #: a host was not inspected, or no task has used the new source
+
+
+@dataclasses.dataclass(frozen=True)
+class LeftData:
+    """The data of a former mount, which its service is not known to have."""
+
+    former: FormerMount
+    instead: LocalData | None  #: what the service has at that target now, as its spec names it
+    migration: Migration
+
+
+class MountHistory:
+    """Compares the mounts of a swarm's services with their former ones.
+
+    Args:
+        workloads: With the ended tasks.
+        hosts: What each host that has answered stores, by node ID.
+        recorded: The mounts that a recovery point knows.
+    """
+
+    def __init__(
+        self, workloads: Workloads, hosts: t.Mapping[str, HostStorage], recorded: t.Iterable[FormerMount] = ()
+    ) -> None:
+        self._workloads = workloads
+        self._hosts = hosts
+        self._histories = by_service(workloads.tasks)
+        servers = (service for service in workloads.services if not workloads.runs_to_completion(service))
+        self._services = {service["Spec"]["Name"]: service for service in servers}
+        self._recorded = list(recorded)
+
+    def current(self, now: str) -> list[FormerMount]:
+        """Return the mounts to which tasks write now, as a record for later comparisons."""
+        found = []
+        for name, service in self._services.items():
+            for task in self._workloads.active_tasks[service["ID"]]:
+                for mount in storage.mounts_of(service["Spec"]) if task.node_id else ():
+                    for data in self._local_data(service, mount, task):
+                        found.append(FormerMount(name, _target(mount), task.node_id, data.source, now, _image(service)))
+        return list(dict.fromkeys(found))
+
+    def left(self) -> list[LeftData]:
+        """Return the former mounts whose data the services lack, or may lack, oldest first."""
+        latest = {}
+        known = [*self._of_containers(), *self._of_previous_specs(), *self._recorded]
+        for former in sorted(known, key=lambda former: former.until):
+            latest[former.service, former.target, former.node_id, former.source] = former
+        by_target = collections.defaultdict(list)
+        for former in sorted(latest.values(), key=lambda former: former.until):
+            if former.service in self._services and former.node_id in self._workloads.nodes:
+                by_target[former.service, former.target].append(former)
+        found = []
+        for formers in by_target.values():
+            for former in filter(self._is_abandoned, formers):
+                later = [other for other in formers if other.until > former.until]
+                if left := self._judged(former, later):
+                    found.append(left)
+        return found
+
+    # -- what the services have mounted ------------------------------------------------------------------------
+
+    def _of_containers(self) -> t.Iterator[FormerMount]:
+        """Yield the mounts of the containers that Swarm keeps for its ended tasks. Each lasted until the next task."""
+        names = {service["ID"]: name for name, service in self._services.items()}
+        created = {task.id: seconds_of(task.created) for task in self._workloads.tasks}
+        for node_id, host in self._hosts.items():
+            for mount in host.changed_mounts:
+                if mount.service not in names or mount.task not in created or storage.is_anonymous_name(mount.source):
+                    continue
+                began = created[mount.task]
+                later = (created[task.id] for task in self._histories[mount.service] if created[task.id] > began)
+                until = max(began, min(later, default=began) - _UPDATE_LEAD)
+                yield FormerMount(
+                    names[mount.service], mount.target, node_id, mount.source, moment_text(until), mount.image
+                )
+
+    def _of_previous_specs(self) -> t.Iterator[FormerMount]:
+        for name, service in self._services.items():
+            previous = service.get("PreviousMounts")
+            if not previous:
+                continue
+            until = moment_text(seconds_of(previous["Until"]) - _UPDATE_LEAD)
+            for task in filter(lambda task: task.node_id, self._histories[service["ID"]]):
+                for mount in previous["Mounts"]:
+                    for data in self._local_data(service, mount, task):
+                        yield FormerMount(name, _target(mount), task.node_id, data.source, until, previous["Image"])
+
+    def _local_data(self, service: Json, mount: Json, task: Task) -> list[LocalData]:
+        """Return what a mount means for a task: its data, or nothing if it is read-only, disposable or shared."""
+        alone = {**service, "Spec": storage.with_only_mount(service["Spec"], mount)}
+        named = () if mount.get("ReadOnly") else self._workloads.data_of(alone, task)
+        return [LocalData(data.kind, posixpath.normpath(data.source)) for data in named]
+
+    # -- what has become of their data -------------------------------------------------------------------------
+
+    def _copy(self, node_id: str, data: LocalData) -> DataCopy | None:
+        return self._hosts[node_id].copy_of(data) if node_id in self._hosts else None
+
+    def _is_abandoned(self, former: FormerMount) -> bool:
+        """Whether a former mount may still have data that is not disposable, and that no service uses."""
+        service = self._services[former.service]
+        if any(_covers(service, mount, former.source) for mount in storage.mounts_of(service["Spec"])):
+            return False
+        copy = self._copy(former.node_id, former.data)
+        if former.node_id in self._hosts and (copy is None or not copy.filled or copy.is_in_use):
+            return False
+        as_mount = {"Type": "volume" if former.data.kind == "volume" else "bind", "Source": former.source}
+        if not storage.local_data(storage.with_only_mount(service["Spec"], as_mount), self._workloads.policy):
+            return False
+        for other in self._workloads.services:
+            writable = (mount for mount in storage.mounts_of(other["Spec"]) if not mount.get("ReadOnly"))
+            if any(_names(other, mount, former.source) for mount in writable):
+                return False
+        return True
+
+    def _judged(self, former: FormerMount, later: t.Iterable[FormerMount]) -> LeftData | None:
+        """Compare a former mount with all that its service has had at that target since. None if any of them got the data."""
+        service = self._services[former.service]
+        mount = next((mount for mount in storage.mounts_of(service["Spec"]) if _target(mount) == former.target), {})
+        is_lasting = mount.get("Type") in ("volume", "bind", "cluster") and not storage.is_anonymous(mount)
+        instead = storage.data_named(mount["Source"]) if is_lasting else None
+        old = self._copy(former.node_id, former.data)
+        if old is None:
+            return LeftData(former, instead, Migration.UNSEEN)
+        tasks = [task for task in self._histories[service["ID"]] if task.node_id] if is_lasting else []
+        places = {(task.node_id, data) for task in tasks for data in self._local_data(service, mount, task)}
+        if tasks and not places:  # the content of shared storage is not read
+            return None
+        if any(self._has_data(*place, former, old) for place in {*places, *((m.node_id, m.data) for m in later)}):
+            return None
+        copies = [copy for copy in (self._copy(*place) for place in places) if copy]
+        if is_lasting and not copies:
+            return LeftData(former, instead, Migration.UNSEEN)
+        has_half = old.sampled_size and any(2 * copy.sampled_size >= old.sampled_size for copy in copies)
+        is_converted = has_half and _tag(former.image) != _tag(_image(service))
+        return LeftData(former, instead, Migration.POSSIBLE if is_converted else Migration.MISSED)
+
+    def _has_data(self, node_id: str, data: LocalData, former: FormerMount, old: DataCopy) -> bool:
+        """Whether a later source is a copy of the old one, was filled before the service got it, or is the older of the two."""
+        new = self._copy(node_id, data)
+        if new is None or not new.filled or data == former.data:
+            return False
+        uses = (mount.created for mount in self._hosts[node_id].changed_mounts if mount.source == data.source)
+        is_prepared = new.filled < min([seconds_of(former.until), *uses])
+        return is_prepared or former.source in new.copied_from or new.since < old.since
+
+
+def _target(mount: Json) -> str:
+    return str(posixpath.normpath(mount.get("Target") or "/"))
+
+
+def _image(service: Json) -> str:
+    return str(service["Spec"]["TaskTemplate"].get("ContainerSpec", {}).get("Image", ""))
+
+
+def _tag(image: str) -> str:
+    """Return the name and tag of an image. The engine lists a container's image by its ID once the tag has moved."""
+    return ImageReference.parse(image).local_tag
+
+
+def _names(service: Json, mount: Json, source: str) -> bool:
+    """Whether a mount of a service names a volume or a path, for any task."""
+    values = {"Service.Name": service["Spec"]["Name"], "Service.ID": service["ID"]}
+    written = posixpath.normpath(storage.rendered(mount.get("Source") or "", values))
+    return fnmatch.fnmatchcase(source, storage.TEMPLATE.sub("*", glob.escape(written)))
+
+
+def _covers(service: Json, mount: Json, source: str) -> bool:
+    """Whether a mount gives a service access to a volume or a path, also by a directory above it."""
+    path = mount.get("Source") or ""
+    is_above = path.startswith("/") and not storage.is_system_path(path) and storage.is_named(source, [path])
+    return is_above or _names(service, mount, source)

@@ -64,6 +64,7 @@ class LeftData:
     former: FormerMount
     instead: LocalData | None  #: what the service has at that target now, as its spec names it
     migration: Migration
+    is_previous: bool = True  #: False if the service had a further source at that target in between
 
 
 class MountHistory:
@@ -169,7 +170,7 @@ class MountHistory:
                 return False
         return True
 
-    def _judged(self, former: FormerMount, later: t.Iterable[FormerMount]) -> LeftData | None:
+    def _judged(self, former: FormerMount, later: t.Sequence[FormerMount]) -> LeftData | None:
         """Compare a former mount with all that its service has had at that target since. None if any of them got the data."""
         service = self._services[former.service]
         mount = next((mount for mount in storage.mounts_of(service["Spec"]) if _target(mount) == former.target), {})
@@ -182,14 +183,16 @@ class MountHistory:
         places = {(task.node_id, data) for task in tasks for data in self._local_data(service, mount, task)}
         if tasks and not places:  # the content of shared storage is not read
             return None
-        if any(self._has_data(*place, former, old) for place in {*places, *((m.node_id, m.data) for m in later)}):
+        between = {(other.node_id, other.data) for other in later}
+        if any(self._has_data(*place, former, old) for place in places | between):
             return None
         copies = [copy for copy in (self._copy(*place) for place in places) if copy]
         if is_lasting and not copies:
             return LeftData(former, instead, Migration.UNSEEN)
         has_half = old.sampled_size and any(2 * copy.sampled_size >= old.sampled_size for copy in copies)
         is_converted = has_half and _tag(former.image) != _tag(_image(service))
-        return LeftData(former, instead, Migration.POSSIBLE if is_converted else Migration.MISSED)
+        is_previous = {other.data for other in later} <= {former.data, *(data for dummy, data in places)}
+        return LeftData(former, instead, Migration.POSSIBLE if is_converted else Migration.MISSED, is_previous)
 
     def _has_data(self, node_id: str, data: LocalData, former: FormerMount, old: DataCopy) -> bool:
         """Whether a later source is a copy of the old one, was filled before the service got it, or is the older of the two."""

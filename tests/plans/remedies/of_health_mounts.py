@@ -37,7 +37,7 @@ def rename_the_volume(user, *, size=0):
     change_facts(with_ages)
 
 
-@cures("service_left_data", LEFT, "remove it, or add it to swarm_disposable_volumes")
+@cures("service_left_data", LEFT, ", or add it to swarm_disposable_volumes")
 def backups_report_the_old_volume_until_it_is_given_up(user):
     rename_the_volume(user)
     user.inventory["swarm_data_repository"] = {**user.inventory["swarm_data_repository"], "keep_last": 1}

@@ -106,7 +106,7 @@ def _with_state(
         steps.append(say.text(t"{'Then' if steps else 'To'} return to {goal}: {command}"))
     if not steps:
         return dataclasses.replace(finding, what=what)
-    remedy = say.text(t"{say.join('. ', steps)}. If the change was intended: {finding.remedy}")
+    remedy = say.text(t"{say.join('. ', steps)}. If the change was intended: {finding.acceptance or finding.remedy}")
     return dataclasses.replace(finding, what=what, remedy=remedy)
 
 

@@ -28,6 +28,8 @@ class Finding:
     remedy: str = dataclasses.field(kw_only=True)
     #: The target of a mount whose former source has the service's data. health then looks for the state before that change.
     left_mount: str | None = dataclasses.field(default=None, kw_only=True, metadata=OMIT_NONE)
+    #: What is left of the remedy once that state is known, if the remedy has its own way back.
+    acceptance: str | None = dataclasses.field(default=None, kw_only=True, metadata=OMIT_NONE)
 
 
 Findings = t.Iterator[Finding]

@@ -29,7 +29,12 @@ def check_mounted_data(seen: Observation, point: Point | None = None) -> Finding
     hosts = {node_id: seen.storage[host] for node_id, host in seen.hosts.items() if host in seen.storage}
     history = MountHistory(workloads, hosts, point.ledger.mounts if point and point.ledger else ())
     for left in LeftMounts.by_service(history.left(), workloads):
-        yield Finding(left.kind, "error" if left.is_certain else "warning", left.what, left.service, remedy=left.remedy)
+        severity = "error" if left.is_certain else "warning"
+        finding = Finding(left.kind, severity, left.what, left.service, remedy=left.remedy)
+        first = left.left[0]
+        if left.is_certain and first.is_previous:  # else the last state with another source lacks the data too
+            finding = dataclasses.replace(finding, left_mount=first.former.target, acceptance=left.acceptance)
+        yield finding
 
 
 def _deleted_mounts(seen: Observation, point: Point | None) -> Findings:

@@ -50,9 +50,14 @@ class LeftMounts:
         return LEFT_MOUNT if self.is_certain else MAY_HAVE_LEFT_MOUNT
 
     @property
-    def remedy(self) -> str:
+    def acceptance(self) -> str:
+        """How to end the finding without going back, as the end of a sentence."""
         sources = ", ".join(sorted({left.former.source for left in self.left}))
-        accept = f"If you no longer need {sources}, remove it, or add it to swarm_disposable_volumes"
+        return f"remove {sources}, or add it to swarm_disposable_volumes"
+
+    @property
+    def remedy(self) -> str:
+        accept = f"If you no longer need the old data, {self.acceptance}"
         if not self.is_certain:  # no command: an older image may not be able to read the service's other data
             return f"Check that the application has its data, or else deploy the earlier version. {accept}"
         command = go_back_command(self.service, self.left[0].former.until)

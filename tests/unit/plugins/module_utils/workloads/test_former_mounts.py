@@ -147,6 +147,13 @@ def test_going_back_is_no_loss_but_repeating_the_mistake_is(site):
     assert site.left() == [("a", "MISSED")]
 
 
+def test_a_second_mistake_does_not_hide_the_first(site):
+    site.deploy("b", FRESH)
+    site.deploy("c")
+    assert site.left() == [("a", "MISSED"), ("b", "MISSED")]
+    assert [left.is_previous for left in site.found] == [False, True]
+
+
 def test_only_the_source_after_a_migration_is_left(site):
     site.deploy("b", OLD)
     site.deploy("c", FRESH)

@@ -45,7 +45,7 @@ SHARDS = {
     "addresses": "address move new_address",
     "quorum": "recover runbook_steps recovery_options quorum* info_and_quorum realistic_recover_quorum realistic_restore",
     "repair": "repair* drill*",
-    "history": "accident* history last_good_state time_machine point_in_time bring_back replay recreate_conflicts realistic_bring_back realistic_replay",
+    "history": "accident* history last_good_state time_machine point_in_time bring_back* replay recreate_conflicts realistic_bring_back realistic_replay",
     "keys": "escrow* key_masking restore_mid_rotation rotate_unlock_key renew_trust raft_keys unlock realistic_health_and_keys",
     "nodes": "bootstrap manager_drains member_and_node rejoin_manager node_stays_down realistic_members",
     "maintenance": "maintain* rebalance* realistic_maintain",

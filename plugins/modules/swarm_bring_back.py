@@ -293,6 +293,12 @@ sources:
   type: list
   elements: str
   version_added: 2.0.0
+used_volumes:
+  description: The local volumes of those among them that had a running task, unless they are disposable.
+  returned: with O(step=survey)
+  type: list
+  elements: str
+  version_added: 2.0.0
 data_users:
   description: The ID of each service that has to stop before O(restored) is restored, by name.
   returned: success

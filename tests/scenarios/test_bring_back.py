@@ -83,12 +83,14 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     assert (
         "network shop_front needs the addresses 10.44.0.0/24, and network back has 10.44.0.0/16 now" in refused.stdout
     )
-    assert "service shop_web needs the published port 8080/tcp, which service other has now" in refused.stdout
     misspelt = playbook(lab, "bring_back", {**confirmed, **there, "bring_back": "secret/shop_pasword"}, check_rc=False)
     assert misspelt.rc == 2 and "secret/shop_password" in misspelt.stdout
     assert list(running(manager)) == ["other"]
-    manager.docker("service", "rm", "other")
     manager.docker("network", "rm", "back")
+    refused = playbook(lab, "bring_back", {**confirmed, **there}, check_rc=False)
+    assert "it has the published port 8080/tcp of service shop_web" in refused.stdout
+    assert list(running(manager)) == ["other"]
+    manager.docker("service", "rm", "other")
     playbook(lab, "bring_back", {**confirmed, **there})
     assert specs(manager) == before
 

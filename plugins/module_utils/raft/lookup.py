@@ -14,7 +14,7 @@ from pathlib import Path
 from ..encoding import Json
 from ..errors import Refused
 from .history import committed_entries, committed_log
-from .objects import actions_of, time_of
+from .objects import actions_of
 from .protobuf import Region
 from .seal import DecryptionFailed, RaftKeys
 from .snapshot import checked_snapshot, messages_in, newest_snapshot, oldest_snapshot, snapshots
@@ -27,6 +27,8 @@ _RUNNING = 512
 _COMPLETE = 576
 _SHUTDOWN = 640
 _FAILED = 704
+#: In place of an action, for an object that existed already.
+_STORED = "stored"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,16 +56,9 @@ class PastTask:
 
 @dataclasses.dataclass(frozen=True)
 class ServiceVersion:
-    """The image and the mounts that a service has had from a log entry on. A removed service has none.
+    """The mounts that a service has had from a log entry on. A removed service has none."""
 
-    Attributes:
-        index: 0 if the service is older than the log.
-        time: Empty for a removal.
-    """
-
-    index: int
-    time: str
-    image: str
+    index: int  #: 0 if the version is older than the log
     mounts: t.Sequence[Json]
 
 
@@ -91,6 +86,7 @@ def look_up(state_dir: Path, keys: RaftKeys, service_names: t.Container[str], *,
     """
     found = Lookup()
     tasks: dict[str, PastTask] = {}
+    stored: dict[str, ServiceVersion] = {}
     for index, action, kind, written in _writes(state_dir, keys, is_led):
         object_id = written.part(1).text()
         spec = written.part(3)
@@ -101,25 +97,30 @@ def look_up(state_dir: Path, keys: RaftKeys, service_names: t.Container[str], *,
         elif kind == "services":
             # ServiceSpec{task=2{container=1{pull_options=10{registry_auth=64}}}}
             found.digests[object_id] = _digest(spec.part(2).part(1).part(10).part(64))
-            _add_version(found.versions.setdefault(spec.part(1).part(1).text(), []), index, action, written)
+            name = spec.part(1).part(1).text()
+            versions = found.versions.setdefault(name, [])
+            version = _version(index, action, written)
+            if action == _STORED:
+                stored[name] = version
+            elif not versions or version.mounts != versions[-1].mounts:
+                versions.append(version)
         elif kind == "tasks" and written.part(8).part(1).text() in service_names:
             tasks[object_id] = _task(written, index, action == "remove", tasks.get(object_id))
     found.tasks = list(tasks.values())
+    found.versions = {name: _with_snapshot(versions, stored.get(name)) for name, versions in found.versions.items()}
     return found
 
 
-def _add_version(versions: list[ServiceVersion], index: int, action: str, written: Region) -> None:
-    if versions and index <= versions[-1].index:  # the log begins before the snapshot
-        versions.clear()
+def _version(index: int, action: str, written: Region) -> ServiceVersion:
     container = written.part(3).part(2).part(1)
-    is_first = not versions
-    if action != "remove" or is_first:
-        begins = 0 if is_first and action != "create" else index
-        version = ServiceVersion(begins, time_of(written), container.part(1).text(), api_mounts(container))
-        if is_first or (version.image, version.mounts) != (versions[-1].image, versions[-1].mounts):
-            versions.append(version)
-    if action == "remove":
-        versions.append(ServiceVersion(index, "", "", []))
+    return ServiceVersion(index, [] if action == "remove" else api_mounts(container))
+
+
+def _with_snapshot(versions: list[ServiceVersion], stored: ServiceVersion | None) -> list[ServiceVersion]:
+    """Add the version in the snapshot as the oldest one, unless the log has an older one."""
+    if stored is None or (versions and versions[0].index <= stored.index):
+        return versions
+    return [dataclasses.replace(stored, index=0), *versions]
 
 
 def last_workloads(state_dir: Path, keys: RaftKeys, until: int | None = None) -> list[tuple[Json, list[Json]]]:
@@ -180,7 +181,7 @@ def _writes(state_dir: Path, keys: RaftKeys, is_led: bool) -> t.Iterator[tuple[i
     """Yield the index, action, kind and message of each object in the snapshot, then in the whole log. An object's last one is current."""
     snapshot = newest_snapshot(state_dir)
     for kind, written in messages_in(snapshot, keys):
-        yield snapshot.index, "update", kind, written
+        yield snapshot.index, _STORED, kind, written
     for index, sealed in committed_entries(state_dir, is_led):
         try:
             request = keys.open(sealed)
@@ -202,7 +203,7 @@ def writes_until(state_dir: Path, keys: RaftKeys, last: int) -> t.Iterator[tuple
     earlier = {index: path for index, path in snapshots(state_dir).items() if index <= last}
     snapshot = checked_snapshot(earlier[max(earlier)]) if earlier else oldest_snapshot(state_dir)
     for kind, written in messages_in(snapshot, keys) if earlier else ():
-        yield snapshot.index, "update", kind, written
+        yield snapshot.index, _STORED, kind, written
     seen = set()
     for index, request in _requests(state_dir, keys, *sorted((last, snapshot.index))):
         for action, kind, written in actions_of(request):
@@ -211,11 +212,11 @@ def writes_until(state_dir: Path, keys: RaftKeys, last: int) -> t.Iterator[tuple
                 if not earlier or index > snapshot.index or action == "remove":
                     yield index, action, kind, written
             elif object_id not in seen and action != "create":
-                yield 0, "update" if action == "remove" else "unknown", kind, written
+                yield 0, _STORED if action == "remove" else "unknown", kind, written
             seen.add(object_id)
     for kind, written in () if earlier else messages_in(snapshot, keys):
         if written.part(1).text() not in seen:
-            yield 0, "update", kind, written
+            yield 0, _STORED, kind, written
 
 
 def _requests(state_dir: Path, keys: RaftKeys, after: int, last: int) -> t.Iterator[tuple[int, Region]]:

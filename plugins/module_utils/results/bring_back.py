@@ -92,6 +92,11 @@ class PointPart:
 
 
 @dataclasses.dataclass
+class SurveyPart:
+    used_volumes: list[str] = dataclasses.field(default_factory=list)  #: the local ones of the services that ran then
+
+
+@dataclasses.dataclass
 class SourcePart:
     """The fields that are known once the archive or the log has been opened."""
 
@@ -129,5 +134,5 @@ class SuccessPart:
 
 
 @dataclasses.dataclass
-class BringBackResult(SourcePart, PointPart, SelectionPart, SettingsPart, SuccessPart):
+class BringBackResult(SourcePart, PointPart, SurveyPart, SelectionPart, SettingsPart, SuccessPart):
     """The complete result of swarm_bring_back."""

@@ -494,7 +494,8 @@ class BringBack:
 
     def _returning_specs(self, changes: t.Iterable[ObjectChange]) -> dict[str, Json]:
         """Return the specs that no other service may obstruct, by former ID."""
-        return {change.former_id: change.body for change in changes if change.entry.kind == "services"}
+        services = [change for change in changes if change.entry.kind == "services" and not change.entry.resumed]
+        return {change.former_id: change.body for change in services}
 
     @functools.cached_property
     def live_tasks(self) -> dict[str, list[Task]]:

@@ -89,6 +89,13 @@ class FormerSwarm:
             if tasks and not overrides_of(service["Spec"])
         }
 
+    def running_services(self) -> set[str]:
+        """Return the IDs of the services that had a running task."""
+        workloads = last_workloads(self._copy, self._keys, self._until)
+        return {
+            service["ID"] for service, tasks in workloads if "running" in (task["Status"]["State"] for task in tasks)
+        }
+
     def with_values(self, ids: t.Collection[str]) -> dict[str, PastObject]:
         """Return these objects by ID, with the values of secrets and configs."""
 

@@ -23,7 +23,7 @@ from ...raft.past import PastObject, PastState
 from ...raft.protobuf import Region
 from ...raft.reached_point import LogPoint
 from ...raft.workloads import api_service
-from ...results.bring_back import PointPart, RestoredLabel, SelectionPart, SuccessPart, SwarmObject
+from ...results.bring_back import PointPart, RestoredLabel, SelectionPart, SuccessPart, SurveyPart, SwarmObject
 from ...workloads.node_rules import changed_spec
 from .bring_back import BringBack
 from .former_swarm import FormerSwarm, open_former_swarm
@@ -62,6 +62,10 @@ class Revert(BringBack):
         """Report only the point, and the data that the requested services had there. It starts no private engine."""
         with open_former_swarm(self.host) as former:
             self._choose(former)
+            running = former.running_services()
+        specs = [self._outlines[past.name] for past in self._services() if past.id in running]
+        used = {data.source for spec in specs for data in local_data(spec, self.swarm.policy) if data.kind == "volume"}
+        self.host.report(SurveyPart(sorted(used)))
         newer = [data for past in self._services() for data in self._newer_data(past, self._outlines[past.name])]
         self.host.report(SelectionPart(newer_data=newer))
         return SuccessPart()

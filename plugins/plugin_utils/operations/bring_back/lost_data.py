@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import typing as t
 
 from ....module_utils.engine.services.host_storage import HostStorage
 from ....module_utils.engine.services.storage import LocalData, is_named, rendered
-from ....module_utils.moment import moment
+from ....module_utils.moment import moment, moment_text
 from ....module_utils.results.bring_back import BringBackResult, NewerData
 from ....module_utils.results.storage_info import StorageInfo
 from ...framework.planning.host_info import HostInfos
@@ -21,6 +22,26 @@ from ...stores.points.restore.lost_swarm import DataPlan
 from ...stores.points.restore.other_content import ContentChoice
 from ...stores.points.results import ChosenPoint
 from ...swarm.recovery.recreation import RecreationPlan
+
+#: Seconds by which the clock of a node may be ahead of the leader's.
+_SKEW = 3
+
+
+def recreated_volumes(play: Play, survey: BringBackResult, infos: HostInfos) -> dict[str, str]:
+    """Return the volumes that were in use at the point, and of which only younger ones exist, each with a time before those.
+
+    Swarm creates a removed volume again, empty, and the application fills it. A restore or a move marks its volume as chosen.
+    """
+    if not survey.point_time:
+        return {}
+    stores = [info.facts.applications.storage for info in infos.values() if info.facts.applications]
+    recreated = {}
+    for name in survey.used_volumes:
+        copies = list(filter(None, (storage.copy_of(LocalData("volume", name)) for storage in stores)))
+        is_younger = all(copy.created > moment(survey.point_time) + _SKEW and not copy.chosen for copy in copies)
+        if copies and is_younger and f"volume/{name}" not in play.shared.swarm_data_keep_content:
+            recreated[name] = moment_text(min(copy.created for copy in copies) - 1)
+    return recreated
 
 
 def mounted_as(copy: Copy) -> set[str]:
@@ -73,6 +94,10 @@ class DataSearch:
         plan.host_storage = [plan.data.added_to(host, stored) for host, stored in storage.items()]
         plan.volumes.update({stored.node_id: list(stored.volumes) for stored in plan.host_storage})
 
+    @functools.cached_property
+    def _recreated(self) -> dict[str, str]:
+        return recreated_volumes(self.play, self.survey, self.infos)
+
     def _is_needed(self, copy: Copy, succession: Succession, storage: t.Mapping[str, HostStorage]) -> bool:
         point = self.chosen.point
         data = LocalData(copy.kind, copy.source)
@@ -82,6 +107,8 @@ class DataSearch:
             return False
         if choice != "fail" and any(copy in copies_before(point, newer) for newer in self.survey.newer_data):
             return True
+        if copy.source in self._recreated:
+            return created_of(copy.point or point.id) <= self._recreated[copy.source]
         if not copy.size or is_named(copy.source, self.play.shared.swarm_disposable_volumes):
             return False
         for stored in storage.values():

@@ -25,7 +25,7 @@ from ...stores.points.results import ChosenPoint
 from ...swarm.applications.phases import add_application_check
 from ...swarm.recovery import recreation
 from ...swarm.recovery.recreation import Preview, RecreationPlan, name_of
-from .lost_data import DataSearch, copies_before
+from .lost_data import DataSearch, copies_before, recreated_volumes, storage_by_host
 from .options import BringBackOptions
 
 PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
@@ -94,9 +94,10 @@ def locate(play: Play) -> NeededPoint:
         return NeededPoint(failures=[say.text(t"{outcome.cause or 'The manager did not answer'}.")])
     if not survey.sources or not _has_repository(play):
         return NeededPoint()
-    before_new_image = min((newer.since for newer in survey.newer_data), default=_LATEST)
+    recreated = recreated_volumes(play, survey, recreation.only_swarm(play, _attempted(play)).infos)
+    last_good = min([*(newer.since for newer in survey.newer_data), *recreated.values()], default=_LATEST)
     requested = [name if name.startswith("/") else f"volume/{name}" for name in survey.sources if "{{" not in name]
-    return NeededPoint(point=unquoted(play.shared.swarm_recovery_point or before_new_image), requested=requested)
+    return NeededPoint(point=unquoted(play.shared.swarm_recovery_point or last_good), requested=requested)
 
 
 def _chosen_point(play: Play) -> ChosenPoint | None:
@@ -135,11 +136,20 @@ def plan_return(play: Play) -> RecreationPlan:
         decided.has_archive = True
     # The log goes on, so a time could mean another entry in the next step.
     decided.at = str(outcome.value.point_index)
+    infos = recreation.only_swarm(play, _attempted(play)).infos
+    decided.host_storage = list(storage_by_host(play, infos).values())
     if chosen:
-        infos = recreation.only_swarm(play, _attempted(play)).infos
         DataSearch(play, chosen, outcome.value, infos).add_restore(decided)
     elif read.error not in ("", Refused.kind):
         decided.lines.append(say.warning(t"the data was not compared with its backup. {read.message}"))
+    lost = [name for name in recreated_volumes(play, outcome.value, infos) if name not in decided.restored]
+    if lost and not play.shared.swarm_allow_empty_volumes:
+        kept = [*play.shared.swarm_data_keep_content, *(f"volume/{name}" for name in lost)]
+        decided.failures = [
+            f"The data of that time is gone: volume {', '.join(lost)} was created anew since, and no recovery point "
+            "from before was found. Nothing was changed.",
+            say.text(t"To go on with the present content, {_again(play, {'swarm_data_keep_content': kept})}"),
+        ]
     return decided
 
 
@@ -320,12 +330,14 @@ def data_restored(play: Play) -> DataRestored:
     return restored
 
 
-@PLANNER.phase(required=["__swarm_plan", "__swarm_made"], optional=["__swarm_archive_taken"])
+@PLANNER.phase(required=["__swarm_plan", "__swarm_found", "__swarm_made"], optional=["__swarm_archive_taken"])
 def report(play: Play) -> Plan:
     """Report what was stopped, restored, created and reverted, and what differs from the original."""
     outcome = recreation.manager_outcome(play, "made")
     result = outcome.read_as(BringBackResult)
-    summary = Plan(lines=recreation.result_lines(play, result), verdict=_verdict(play, result, outcome.succeeded))
+    planned = recreation.manager_outcome(play, "found").value or BringBackResult()
+    summary = Plan(lines=recreation.result_lines(play, result))
+    summary.verdict = _verdict(play, result, planned if outcome.succeeded else BringBackResult())
     if outcome.cause:
         # By name: once a part of a stack is back, the rest looks as if it had been dropped from the stack.
         remaining = [recreation.selector_of(entry) for entry in result.objects if entry.created is False]
@@ -334,18 +346,18 @@ def report(play: Play) -> Plan:
         summary.failures.append(say.text(t"{outcome.cause}. {next_step}"))
         return summary
     _add_next_steps(play, result, summary)
-    if result.point_index and any(entry.kind == "services" for entry in result.objects):
+    if result.point_index and any(entry.exists for entry in planned.objects):
         summary.closing_warnings.append(to_do("correct your stack file, or the next deployment repeats the change"))
     return summary
 
 
-def _verdict(play: Play, result: BringBackResult, has_succeeded: bool) -> list[str]:
+def _verdict(play: Play, result: BringBackResult, prepared: BringBackResult) -> list[str]:
+    """Say what was done. `prepared` has the services that were stopped and the labels that were put back."""
     restored = play.required("plan", RecreationPlan).restored
     sentences = [f"Restored {', '.join(restored)}."] if restored else []
     remarks = []
-    if has_succeeded:
-        sentences += [f"Stopped service {rival.name}." for rival in result.in_the_way if not rival.returns]
-        sentences += [say.text(t"Put back the label {item.label} of {say.node(item.node)}.") for item in result.labels]
+    sentences += [f"Stopped service {rival.name}." for rival in prepared.in_the_way if not rival.returns]
+    sentences += [say.text(t"Put back the label {item.label} of {say.node(item.node)}.") for item in prepared.labels]
     if result.objects or not sentences:
         sentences.append(recreation.verdict(result))
     for entry in result.objects:

@@ -299,6 +299,12 @@ used_volumes:
   type: list
   elements: str
   version_added: 2.0.0
+bind_paths:
+  description: The paths on the hosts that the requested services mounted.
+  returned: with O(step=survey)
+  type: list
+  elements: str
+  version_added: 2.0.0
 data_users:
   description: The ID of each service that has to stop before O(restored) is restored, by name.
   returned: success

@@ -12,11 +12,15 @@ import time
 import pytest
 from helpers.markers import Site
 
-from quorate_lab.process import wait_until
+from quorate_lab import process
 
 CONFIRMED = "bring_back_confirmed=true"
 #: Like a database, it initializes an empty volume.
 DATABASE = "sh -c 'test -f /data/rows || echo empty >/data/rows; exec sleep 1d'"
+
+
+def wait_until(condition, what="the swarm"):
+    process.wait_until(condition, timeout=120, what=what)
 
 
 class Stack:
@@ -35,12 +39,12 @@ class Stack:
         return self.host.docker("ps", "--quiet", f"--filter=name={self.name}_{service}.").split()
 
     def shell(self, service, script):
-        wait_until(lambda: self.containers(service), timeout=120, what=f"a task of {service}")
+        wait_until(lambda: self.containers(service), what=f"a task of {service}")
         return self.host.docker("exec", self.containers(service)[0], "sh", "-c", script).strip()
 
     def await_rows(self, service, rows):
         command = f"docker exec $(docker ps -q --filter name={self.name}_{service}.) cat /data/rows || true"
-        wait_until(lambda: self.host.run(command).stdout.strip() == rows, timeout=120, what=f"{rows} in {service}")
+        wait_until(lambda: self.host.run(command).stdout.strip() == rows, what=f"{rows} in {service}")
 
     def fill(self):
         self.await_rows("db", "empty")
@@ -136,7 +140,7 @@ def test_an_upgrade_is_undone_with_the_data_from_before(stack):
     stack.site.run("backup_data", "swarm_data_select=all")
     then = stack.moment()
     stack.deploy({"db": {"image": "busybox:missing"}})
-    wait_until(lambda: "Rejected" in stack.host.docker("service", "ps", "upgrade_db"), timeout=120)
+    wait_until(lambda: "Rejected" in stack.host.docker("service", "ps", "upgrade_db"))
     assert stack.bring_back(*then, fails=True).needs_confirmation, "an image that never started needs no consent"
     stack.host.docker("tag", "busybox:latest", "busybox:2")
     stack.deploy({"db": {"image": "busybox:2", "command": "sh -c 'echo converted >/data/rows; exec sleep 1d'"}})
@@ -177,7 +181,7 @@ def test_a_forgotten_state_comes_from_a_snapshot_or_a_recovery_point(stack):
     stack.deploy({"db": {"environment": {"MODE": "test"}}})
     snapshots = "ls /var/lib/docker/swarm/raft/snap-v3-encrypted"
     host.docker("swarm", "update", "--snapshot-interval=5")
-    wait_until(lambda: host.run(f"docker node update --label-add n=$RANDOM m1 >/dev/null; {snapshots}").stdout.strip())
+    wait_until(lambda: host.run(f"docker node update --label-add n=$RANDOM m1 >/dev/null; {snapshots}").stdout != "")
     planned = stack.bring_back(*then, fails=True)
     assert planned.needs_confirmation and "TaskTemplate.ContainerSpec.Env" in planned.stdout
     assert not re.search(r"Archive \S+ of this swarm", planned.stdout)

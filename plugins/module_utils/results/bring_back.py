@@ -94,6 +94,7 @@ class PointPart:
 @dataclasses.dataclass
 class SurveyPart:
     used_volumes: list[str] = dataclasses.field(default_factory=list)  #: the local ones of the services that ran then
+    bind_paths: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass

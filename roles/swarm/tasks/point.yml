@@ -59,15 +59,15 @@
 
 - name: Look for the data on every host
   quorate.swarm.swarm_storage_info:
-    paths: "{{ __swarm_sources | select('match', '/') | list }}"
+    paths: "{{ __swarm_paths }}"
   vars:
-    __swarm_sources: >-
-      {{ hostvars[__swarm_chosen.host].__swarm_in_point.sources
-         | default(hostvars[__swarm_chosen.host].__swarm_surveyed.sources) | default([]) }}
+    __swarm_paths: >-
+      {{ hostvars[__swarm_chosen.host].__swarm_in_point.bind_paths
+         | default(hostvars[__swarm_chosen.host].__swarm_surveyed.bind_paths) | default([]) }}
   register: __swarm_stored
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- nothing is restored on such a host
-  when: __swarm_sources | select('match', '/') | list | length > 0
+  when: __swarm_paths | length > 0
 
 - name: Decide which data has to be restored
   quorate.swarm.swarm_plan:

@@ -16,7 +16,7 @@ from ...encoding import Json
 from ...engine.services.activity import Activity
 from ...engine.services.creation import id_of, name_of
 from ...engine.services.placement import SchedulerNode, constraints_of, is_active, label_of, qualifies
-from ...engine.services.storage import local_data, mounts_of, rendered
+from ...engine.services.storage import bind_paths, local_data, mounts_of, rendered
 from ...errors import Refused
 from ...module import Host
 from ...raft.past import PastObject, PastState
@@ -65,7 +65,7 @@ class Revert(BringBack):
             running = former.running_services()
         specs = [self._outlines[past.name] for past in self._services() if past.id in running]
         used = {data.source for spec in specs for data in local_data(spec, self.swarm.policy) if data.kind == "volume"}
-        self.host.report(SurveyPart(sorted(used)))
+        self.host.report(SurveyPart(sorted(used), bind_paths({"Spec": spec} for spec in self._outlines.values())))
         newer = [data for past in self._services() for data in self._newer_data(past, self._outlines[past.name])]
         self.host.report(SelectionPart(newer_data=newer))
         return SuccessPart()

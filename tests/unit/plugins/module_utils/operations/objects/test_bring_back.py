@@ -15,11 +15,14 @@ import json
 import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.activity import Activity
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import bring_back as operation
+from ansible_collections.quorate.swarm.plugins.module_utils.operations.objects import revert
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.workloads.placer import PAUSED
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.lookup import Lookup, PastTask, ServiceVersion
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.past import PastObject, PastState
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import message
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.reached_point import LogPoint
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
 from ansible_collections.quorate.swarm.plugins.modules import swarm_bring_back
 from ansible_collections.quorate.swarm.tests.unit.fake_engine import (
@@ -35,6 +38,15 @@ VOLUME = {"Mounts": [{"Type": "volume", "Source": "data", "Target": "/data"}]}
 SECRET = {"Secrets": [{"SecretID": "former-secret", "SecretName": "password"}]}
 
 
+def stored_task(spec):
+    """Encode the image, the volumes and the constraints as a TaskSpec of moby/swarmkit api/specs.proto."""
+    template = spec["TaskTemplate"]
+    container = template.get("ContainerSpec") or {}
+    mounts = [(8, message((1, 1), (2, mount["Source"].encode()))) for mount in container.get("Mounts", ())]
+    constraints = [(1, text.encode()) for text in (template.get("Placement") or {}).get("Constraints") or ()]
+    return message((1, message((1, container.get("Image", "").encode()), *mounts)), (5, message(*constraints)))
+
+
 class Store:
     """Takes the place of FormerSwarm."""
 
@@ -44,6 +56,16 @@ class Store:
         self.answers["swarm"] = [{"Spec": {}}]
         self.lookup = Lookup(hostnames={f"id-{name}": name for name in ("m1", "w1", "w2", "lost")})
         self.doing = {}
+        self.unknown = set()
+
+    def go_back(self, at):
+        if at != "50":
+            raise Refused(f"go back to {at}", "the log is too short")
+        nodes = {node["ID"]: node for node in self.answers["nodes"]}
+        return LogPoint(50, "2026-01-01T00:00:00Z"), PastState(self.objects, nodes, self.unknown)
+
+    def running_services(self):
+        return set(self.objects)
 
     def activities(self):
         return self.doing
@@ -52,7 +74,8 @@ class Store:
         """Its tasks ran on these nodes until it was removed."""
         name, references = service["Spec"]["Name"], json.dumps(service["Spec"]).encode()
         label = message((1, b"references"), (2, references))  # the IDs may be anywhere in a stored spec
-        self._add("services", service, message((1, message((1, name.encode()), (2, label)))), removed)
+        annotations = message((1, name.encode()), (2, label))
+        self._add("services", service, message((1, annotations), (2, stored_task(service["Spec"]))), removed)
         for slot, node in enumerate(nodes, 1):
             self.lookup.tasks.append(PastTask(service["ID"], name, slot, f"id-{node}", 1, True, removed))
 
@@ -85,7 +108,8 @@ class Store:
 @pytest.fixture
 def store(monkeypatch):
     made = Store()
-    monkeypatch.setattr(operation, "open_former_swarm", lambda host: contextlib.nullcontext(made))
+    for module in (operation, revert):
+        monkeypatch.setattr(module, "open_former_swarm", lambda host: contextlib.nullcontext(made))
     monkeypatch.setattr(operation, "look_up_here", lambda host, names: made.lookup)
     return made
 
@@ -424,3 +448,206 @@ def test_a_rerun_names_a_service_that_still_does_not_run(
     run()
     rerun = run(check=True)
     assert rerun.get("lacking_tasks") == expected, rerun.get("msg")
+
+
+# -- other writers, and the return to a point in time --------------------------------------------------------------
+
+#: Nanoseconds, a day after the point.
+LATER = (1767225600 + 86400) * 10**9
+PORT = [{"PublishedPort": 80, "TargetPort": 80, "Protocol": "tcp", "PublishMode": "ingress"}]
+
+
+@pytest.fixture
+def go_back(bring_back):
+    return functools.partial(bring_back, objects=["service/db"], at="50")
+
+
+def mounted(source, **settings):
+    kind = "bind" if source.startswith("/") else "volume"
+    return {"Mounts": [{"Type": kind, "Source": source, "Target": "/data", **settings}]}
+
+
+@pytest.mark.parametrize("at", [None, "50"])
+@pytest.mark.parametrize("mode", [None, {"Global": {}}])
+def test_a_renamed_twin_stops_only_with_consent(bring_back, store, scheduler, api, at, mode):
+    store.add_service(api_service("blog", container=VOLUME), "w2", removed=0 if at else 9)
+    store.lookup.versions["news"] = [ServiceVersion(60, VOLUME["Mounts"])]
+    news = scheduler.add(api_service("news", container=VOLUME, mode=mode), "w2")
+    run = functools.partial(bring_back, objects=["service/blog"], at=at)
+    assert run(check=True)["in_the_way"][0]["reasons"] == ["writes to volume data of service blog"]
+    assert run()["error"] == "refused" and not api.asked("POST")
+    assert run(stop=["news"])["changed"]
+    assert [scheduler.nodes_of(service) for service in scheduler.swarm.services] == [[], ["w2"]]
+    assert scheduler.swarm.services[0] is news and not run()["changed"]
+
+
+@pytest.mark.parametrize(
+    ("own", "other", "is_in_the_way"),
+    [
+        (VOLUME, api_service("other", container=mounted("data", ReadOnly=True)), False),
+        (VOLUME, api_service("other", container=VOLUME, replicas=0), False),
+        (VOLUME, api_service("other", "node.hostname==w1", container=VOLUME), False),
+        (VOLUME, api_service("other", container=mounted("data2")), False),
+        (mounted("/var/run/docker.sock"), api_service("other", container=mounted("/var/run/docker.sock")), False),
+        (mounted("/srv/db"), api_service("other", container=mounted("/srv/db2")), False),
+        (mounted("/srv/db"), api_service("other", container=mounted("/srv/db/")), True),
+        (mounted("data-{{.Task.Slot}}"), api_service("other", container=mounted("data-1")), True),
+        (
+            mounted("data", VolumeOptions={"Subpath": "a"}),
+            api_service("other", container=mounted("data", VolumeOptions={"Subpath": "b"})),
+            False,
+        ),
+    ],
+)
+def test_only_a_writer_of_the_same_data_is_in_the_way(go_back, store, scheduler, own, other, is_in_the_way):
+    store.add_service(api_service("db", "node.hostname==w2", container=own), "w2", removed=0)
+    scheduler.add(copy.deepcopy(other))
+    assert bool(go_back(check=True, allow_empty_volumes=True)["in_the_way"]) is is_in_the_way
+
+
+@pytest.mark.parametrize(("until", "is_in_the_way"), [(60, False), (40, True)])
+def test_a_service_that_shared_the_data_at_that_point_may_stay(go_back, store, scheduler, until, is_in_the_way):
+    store.add_service(api_service("db", container=VOLUME), "w2", removed=0)
+    mounts = VOLUME["Mounts"]
+    store.lookup.versions["cron"] = [ServiceVersion(5, mounts), ServiceVersion(until, []), ServiceVersion(70, mounts)]
+    scheduler.add(api_service("cron", container=VOLUME), "w2")
+    assert bool(go_back(check=True)["in_the_way"]) is is_in_the_way
+
+
+@pytest.mark.parametrize("mode", ["ingress", "host"])
+def test_a_stopped_service_gives_up_only_the_contested_port(go_back, store, scheduler, api, mode):
+    api.answers["/networks"] = [
+        200,
+        [{"Id": "in", "Name": "ingress", "Scope": "swarm", "Ingress": True, "Driver": "o"}],
+    ]
+    port = {**PORT[0], "PublishMode": mode}
+    store.add_service(api_service("db", "node.hostname==w2", ports=[port]), removed=0)
+    own = {**port, "PublishedPort": 81}
+    other = scheduler.add({**api_service("other", ports=[port, own]), "Endpoint": {"Ports": [port]}}, "w2")
+    assert go_back(stop=["other"])["in_the_way"][0]["ports"] == ["80/tcp"]
+    assert (other["Spec"]["EndpointSpec"]["Ports"], scheduler.nodes_of(other)) == ([own], [])
+
+
+def test_services_that_have_swapped_their_volumes_need_no_consent(go_back, store, scheduler):
+    for name, then, now in (("db", "data", "files"), ("web", "files", "data")):
+        store.add_service(api_service(name, container=mounted(then)), "w2", removed=0)
+        scheduler.add(api_service(name, container=mounted(now)), "w2")
+    result = go_back(objects=["service/db", "service/web"], volumes={"id-w2": ["data", "files"]})
+    assert [rival["returns"] for rival in result["in_the_way"]] == [True, True]
+    assert [scheduler.nodes_of(service) for service in scheduler.swarm.services] == [["w2"], ["w2"]]
+    assert result["objects"][0]["left_data"] == ["volume files on w2"]
+
+
+@pytest.mark.parametrize(
+    ("task", "needs_consent"),
+    [
+        ({}, True),
+        ({"service_name": "renamed"}, True),
+        ({"has_started": False}, False),
+        ({"created": 1}, False),
+        ({"image": "db:1@sha256:1"}, False),
+        ({"mounts": mounted("other")["Mounts"]}, False),
+        ({"service_name": "backup", "image": "restic"}, False),
+    ],
+)
+def test_an_older_image_needs_consent_once_a_newer_one_has_used_the_data(
+    go_back, store, scheduler, task, needs_consent
+):
+    store.add_service(api_service("db", container={**VOLUME, "Image": "db:1"}), "w2", removed=0)
+    db = scheduler.add(api_service("db", container={**VOLUME, "Image": "db:2"}), "w2")
+    newer = PastTask("id-db", "db", 1, "id-w2", LATER, True, 0, True, "db:2", VOLUME["Mounts"])
+    store.lookup.tasks.append(dataclasses.replace(newer, **task))
+    surveyed = go_back(step="survey")
+    assert [data["since"] for data in surveyed["newer_data"]] == ["2026-01-01T23:59:59Z"] * needs_consent
+    assert (surveyed["sources"], surveyed["used_volumes"]) == (["data"], ["data"])
+    assert not go_back(check=True, restored=["data"])["newer_data"]
+    assert bool(go_back().get("failed")) is needs_consent
+    go_back(allow_older_image=True)
+    assert db["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] == "db:1" and not go_back()["changed"]
+
+
+def test_a_secret_whose_name_has_another_value_returns_under_a_spare_name(go_back, store, scheduler, secrets, api):
+    store.add_secret(b"value", removed=0)
+    store.add_service(api_service("db", container=SECRET), removed=0)
+    secrets.append({"ID": "other-secret", "Spec": {"Name": "password"}})
+    store.lookup.digests.update({"other-secret": b"another value", "new-secret": b"value"})
+    now = {"Secrets": [{"SecretID": "other-secret", "SecretName": "password"}]}
+    db = scheduler.add(api_service("db", container=now))
+    go_back(objects=["service/db", "secret/password"])
+    (reference,) = db["Spec"]["TaskTemplate"]["ContainerSpec"]["Secrets"]
+    assert reference == {"SecretID": "new-secret", "SecretName": "password-former-s"}
+    assert [secret["Spec"]["Name"] for secret in secrets] == ["password", "password-former-s"]
+    assert base64.b64decode(api.asked("POST")[0].body["Data"]) == b"value" and not go_back()["changed"]
+
+
+def test_a_service_that_refers_to_a_removed_secret_is_named_and_gets_the_new_one(go_back, store, scheduler):
+    store.add_secret(b"value")
+    store.add_service(api_service("db", container=SECRET), removed=0)
+    db = scheduler.add(api_service("db", container=SECRET))
+    assert go_back(objects=["secret/password"], at=None, check=True)["detached"] == ["db"]
+    assert go_back()["detached"] == []
+    assert db["Spec"]["TaskTemplate"]["ContainerSpec"]["Secrets"][0]["SecretID"] == "new-secret"
+
+
+def test_a_node_gets_back_only_the_labels_that_the_constraints_needed(go_back, store, scheduler):
+    store.add_node("w2", labels={"tier": "db", "rack": "1"})
+    store.add_node("lost", labels={"tier": "db"})
+    store.add_service(api_service("db", "node.labels.tier==db"), removed=0)
+    scheduler.swarm.nodes["id-w2"]["Spec"]["Labels"] = {"tier": "web", "own": "yes"}
+    scheduler.add(api_service("proxy", "node.labels.tier==web"), "w2")
+    scheduler.add(api_service("files", "node.labels.tier==web", container=VOLUME), "w2")
+    planned = go_back(check=True)
+    assert planned["labels"][0]["affected"] == [
+        f"service {name} may no longer run there" for name in ("proxy", "files")
+    ]
+    assert [rival["name"] for rival in planned["in_the_way"]] == ["files"]
+    go_back(stop=["files"])
+    assert scheduler.swarm.nodes["id-w2"]["Spec"]["Labels"] == {"tier": "db", "own": "yes"}
+    assert scheduler.nodes_of(scheduler.swarm.services[-1]) == ["w2"]
+
+
+def test_only_the_users_of_restored_data_stop_for_the_restore(go_back, store, scheduler):
+    for name, container in (("db", VOLUME), ("web", {})):
+        store.add_service(api_service(name, container=container), "w2", removed=0)
+        scheduler.add(api_service(name, container=container), "w2")
+    options = {"objects": ["service/db", "service/web"], "restored": ["data"]}
+    assert go_back(**options, check=True)["data_users"] == {"db": "id-db"}
+    go_back(**options, step="stop")
+    assert [scheduler.nodes_of(service) for service in scheduler.swarm.services] == [[], ["w2"]]
+    go_back(**options)
+    assert [scheduler.nodes_of(service) for service in scheduler.swarm.services] == [["w2"], ["w2"]]
+
+
+def test_a_changed_job_that_had_finished_does_not_run_again_with_its_stack(go_back, store, scheduler, api):
+    store.add_service(api_service("seed"), removed=0)
+    store.objects["id-seed"] = dataclasses.replace(store.objects["id-seed"], stack="shop")
+    store.doing["id-seed"] = Activity.FINISHED
+    scheduler.add(api_service("seed", container={"Image": "seed:2"}))
+    assert go_back(objects=["stack/shop"])["left_out"][0]["reason"] == "finished" and not api.asked("POST")
+
+
+def test_a_point_that_the_log_lacks_is_told_from_a_service_that_did_not_exist(go_back, store, scheduler):
+    store.add_service(api_service("db"), removed=0)
+    assert go_back(at="7")["error_details"] == {"is_unreached": True}
+    store.unknown.add("id-db")
+    assert go_back()["error_details"] == {"is_unreached": True}
+    absent = go_back(objects=["service/other"])
+    assert "did not exist at 2026-01-01T00:00:00Z" in absent["msg"] and not absent["error_details"]
+
+
+@pytest.mark.parametrize("at", [None, "50"])
+def test_a_named_service_that_is_there_and_does_not_run_is_reported(go_back, store, scheduler, at):
+    store.add_service(api_service("db"), removed=0)
+    scheduler.failing["db"] = "exit 1"
+    scheduler.add(api_service("db"))
+    assert go_back(at=at)["lacking_tasks"] == ["db"]
+
+
+@pytest.mark.parametrize(("removed", "missing"), [(0, ["stack/shop"]), (30, [])])
+def test_a_stack_is_still_missing_if_its_last_removal_is_left_out(bring_back, store, scheduler, removed, missing):
+    store.add_service(api_service("db"))
+    store.add_service(api_service("other"), removed=removed)
+    for key, changed in (("id-db", 1), ("id-other", 20)):
+        store.objects[key] = dataclasses.replace(store.objects[key], stack="shop", changed=changed)
+    scheduler.add(api_service("other"))
+    assert bring_back(objects=["stack/shop"])["still_missing"] == missing

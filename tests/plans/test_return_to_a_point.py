@@ -95,6 +95,16 @@ def test_only_lost_data_is_replaced(user, facts, options, content):
     assert data(user)["db"] == content and "present" in data(user).values()
 
 
+def test_data_that_was_deleted_under_its_task_is_restored_although_something_has_replaced_it(user):
+    def delete(call, answer):
+        answer["symptoms"] = {"crashes": [], "deleted_mounts": {"task": ["db"]} if call.name == "w1" else {}}
+
+    data(user)["db"] = "skeleton"
+    with finding(), changed_answers("swarm_info", delete):
+        assert not user.run("bring_back", **DB, **CONFIRMED).failed
+    assert data(user)["db"] == "orders"
+
+
 def test_no_service_starts_if_its_data_cannot_be_restored(user):
     del data(user)["db"]
     user.world.hosts["w1"]["download_fails"] = "the disk is full"

@@ -194,3 +194,19 @@ def test_a_forgotten_state_comes_from_a_snapshot_or_a_recovery_point(stack):
 
     assert re.search(r"Archive \S+ of this swarm", done.stdout)
     assert stack.shell("db", "echo $MODE; cat /data/rows").split() == ["live", "orders"]
+
+
+def test_a_task_that_followed_a_label_returns_to_its_data(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 1) as lab:
+        stack = Stack(Site(lab, playbook, tmp_path / "points"), "shop")
+        stack.host.docker("node", "update", "--label-add=tier=db", "m1")
+        stack.deploy({"db": {"deploy": {"placement": {"constraints": ["node.labels.tier==db"]}}}})
+        stack.fill()
+        then = stack.moment()
+        stack.host.run("docker node update --label-add=tier=db w1 && docker node update --label-rm=tier m1")
+        wait_until(lambda: lab.hosts["w1"].docker("ps", "--quiet") != "" and not stack.containers("db"))
+
+        done = stack.bring_back(*then, CONFIRMED)
+
+        assert stack.shell("db", "cat /data/rows") == "orders"
+        assert "what it wrote on w1 stays there" in done.stdout

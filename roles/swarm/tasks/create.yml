@@ -3,7 +3,9 @@
 # __swarm_creation has the options of swarm_bring_back that say which objects.
 - name: Read the state and the volumes of every host
   quorate.swarm.swarm_info:
-    gather: [nodes, identity, volumes, applications, overlay]
+    gather: >-
+      {{ ['nodes', 'identity', 'volumes', 'applications', 'overlay']
+         + (['errors'] if __swarm_creation.at | default('') else []) }}
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- one manager with a quorum is enough

@@ -61,6 +61,20 @@ def finished_job(user, words):
     follow_left_out(user, words, "finished", "bring_back", bring_back="service/web")
 
 
+@remedy(BRING_BACK, "Put its files back")
+def directory_deleted_under_its_task(user, words):
+    def delete(call, answer):
+        answer["symptoms"] = {"crashes": [], "deleted_mounts": {"task": ["/srv/web"]}}
+
+    archived_swarm(user)
+    with (
+        changed_answers("swarm_bring_back", lambda call, answer: answer.update(sources=["/srv/web"])),
+        changed_answers("swarm_info", delete),
+    ):
+        failed = user.run("bring_back", bring_back="service/web", bring_back_at="40", bring_back_confirmed=True)
+    assert failed.failed and not created(user) and user.paste(failed.after(words)).playbook == "health"
+
+
 @remedy(BRING_BACK, "To see why")
 def service_that_is_there_and_sick(user, words):
     archived_swarm(user)

@@ -19,12 +19,15 @@ from ...engine.services.placement import SchedulerNode, constraints_of, is_activ
 from ...engine.services.storage import bind_paths, local_data, mounts_of, rendered
 from ...errors import Refused
 from ...module import Host
+from ...moment import moment
 from ...raft.past import PastObject, PastState
 from ...raft.protobuf import Region
 from ...raft.reached_point import LogPoint
 from ...raft.workloads import api_service
 from ...results.bring_back import PointPart, RestoredLabel, SelectionPart, SuccessPart, SurveyPart, SwarmObject
 from ...workloads.node_rules import changed_spec
+from ...workloads.task_placement import SlotHistory
+from ..workloads.placer import occupied_slots
 from .bring_back import BringBack
 from .former_swarm import FormerSwarm, open_former_swarm
 from .recreate import ObjectChange
@@ -183,6 +186,23 @@ class Revert(BringBack):
             else:
                 changes.append(change)
         return changes
+
+    def _plan_update(self, change: ObjectChange, past: PastObject) -> None:
+        super()._plan_update(change, past)
+        if not change.replaces_tasks and self._has_strayed(change, past):
+            change.entry.differences.append("the nodes of its tasks")
+            change.replaces_tasks = True
+
+    def _has_strayed(self, change: ObjectChange, past: PastObject) -> bool:
+        """Whether Swarm has moved a task since the point, and its data is still on the node where it ran then."""
+        if "Replicated" not in change.body["Mode"] or not self.point.time:
+            return False
+        until = (moment(self.point.time) + 1) * 10**9
+        earlier = [task for task in self.source.tasks if task.service_name == past.name and task.created < until]
+        then = SlotHistory.of(earlier, past.id).nodes
+        now = occupied_slots(change.now["Spec"], self.live_tasks[id_of(change.now)])
+        homes = self._plan_placement(dataclasses.replace(change, replaces_tasks=True)).slots
+        return any(now.get(slot, home) != home == then.get(slot) for slot, home in homes.items())
 
     def _was_failing(self, former_id: str, name: str) -> bool:
         """Excuse no service: a point at which it did not work is the wrong one."""

@@ -44,6 +44,15 @@ def recreated_volumes(play: Play, survey: BringBackResult, infos: HostInfos) -> 
     return recreated
 
 
+def deleted_sources(survey: BringBackResult, infos: HostInfos) -> dict[str, list[str]]:
+    """Return the requested services' volumes and paths that were deleted under a running task, by host."""
+    deleted = {}
+    for host, info in infos.items():
+        mounts = info.facts.symptoms.deleted_mounts.values() if info.facts.symptoms else ()
+        deleted[host] = sorted({source for sources in mounts for source in sources}.intersection(survey.sources))
+    return deleted
+
+
 def mounted_as(copy: Copy) -> set[str]:
     """Return the names under which services mount the data of a copy."""
     templates = (rendered(use.template, {"Service.Name": use.service}) for use in copy.uses)
@@ -106,6 +115,8 @@ class DataSearch:
         if choice == "keep" or host not in storage:
             return False
         if choice != "fail" and any(copy in copies_before(point, newer) for newer in self.survey.newer_data):
+            return True
+        if copy.source in deleted_sources(self.survey, {host: self.infos[host]})[host]:
             return True
         if copy.source in self._recreated:
             return created_of(copy.point or point.id) <= self._recreated[copy.source]

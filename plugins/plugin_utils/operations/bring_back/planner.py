@@ -25,7 +25,7 @@ from ...stores.points.results import ChosenPoint
 from ...swarm.applications.phases import add_application_check
 from ...swarm.recovery import recreation
 from ...swarm.recovery.recreation import Preview, RecreationPlan, name_of
-from .lost_data import DataSearch, copies_before, recreated_volumes, storage_by_host
+from .lost_data import DataSearch, copies_before, deleted_sources, recreated_volumes, storage_by_host
 from .options import BringBackOptions
 
 PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
@@ -142,15 +142,29 @@ def plan_return(play: Play) -> RecreationPlan:
         DataSearch(play, chosen, outcome.value, infos).add_restore(decided)
     elif read.error not in ("", Refused.kind):
         decided.lines.append(say.warning(t"the data was not compared with its backup. {read.message}"))
-    lost = [name for name in recreated_volumes(play, outcome.value, infos) if name not in decided.restored]
-    if lost and not play.shared.swarm_allow_empty_volumes:
-        kept = [*play.shared.swarm_data_keep_content, *(f"volume/{name}" for name in lost)]
-        decided.failures = [
-            f"The data of that time is gone: volume {', '.join(lost)} was created anew since, and no recovery point "
-            "from before was found. Nothing was changed.",
-            say.text(t"To go on with the present content, {_again(play, {'swarm_data_keep_content': kept})}"),
-        ]
+    decided.failures = _unrestored_losses(play, outcome.value, decided.restored)
     return decided
+
+
+def _unrestored_losses(play: Play, survey: BringBackResult, restored: t.Container[str]) -> list[str]:
+    """Return the refusal for data that is known to be gone, and that this run would not restore."""
+    infos = recreation.only_swarm(play, _attempted(play)).infos
+    for host, sources in deleted_sources(survey, infos).items():
+        if deleted := ", ".join(source for source in sources if source not in restored):
+            return [
+                f"{deleted} on {host} was deleted under its task, and no backup of it would be restored. "
+                "Nothing was changed.",
+                say.text(t"Put its files back, and restart the task. For the command, run: {say.playbook('health')}"),
+            ]
+    lost = [name for name in recreated_volumes(play, survey, infos) if name not in restored]
+    if not lost or play.shared.swarm_allow_empty_volumes:
+        return []
+    kept = [*play.shared.swarm_data_keep_content, *(f"volume/{name}" for name in lost)]
+    return [
+        f"The data of that time is gone: volume {', '.join(lost)} was created anew since, and no recovery point "
+        "from before was found. Nothing was changed.",
+        say.text(t"To go on with the present content, {_again(play, {'swarm_data_keep_content': kept})}"),
+    ]
 
 
 @PLANNER.phase(

@@ -651,3 +651,17 @@ def test_a_stack_is_still_missing_if_its_last_removal_is_left_out(bring_back, st
         store.objects[key] = dataclasses.replace(store.objects[key], stack="shop", changed=changed)
     scheduler.add(api_service("other"))
     assert bring_back(objects=["stack/shop"])["still_missing"] == missing
+
+
+@pytest.mark.parametrize(("moved", "node"), [(LATER, "w2"), (5 * 10**9, "w1")])
+def test_a_task_that_has_left_its_data_since_that_point_returns_to_it(go_back, store, scheduler, moved, node):
+    store.add_service(api_service("db", container=VOLUME), "w2", removed=0)
+    store.lookup.tasks.append(PastTask("id-db", "db", 1, "id-w1", moved, True, 0))
+    copy_of_data = {"kind": "volume", "source": "data"}
+    db = scheduler.add(api_service("db", container=VOLUME), "w1")
+    storage = [
+        {"hostname": name, "node_id": f"id-{name}", "tasks": [], "copies": [{**copy_of_data, "created": created}]}
+        for name, created in (("w2", 1), ("w1", moved // 10**9))
+    ]
+    go_back(volumes={"id-m1": [], "id-w1": ["data"], "id-w2": ["data"]}, host_storage=storage)
+    assert scheduler.nodes_of(db) == [node]

@@ -100,7 +100,7 @@ def test_a_manager_at_an_address_that_others_cannot_use(scene, address):
     manager.docker("swarm", "leave", "--force")
     manager.docker("swarm", "init", f"--advertise-addr={address}")
     alone = scene.playbook(scene.lab, "health", UNDECLARED, ["--limit", "m1"])
-    assert "address_" not in alone.stdout
+    assert not re.search("address_unusable|address_not_on_host", alone.stdout)
     token = manager.docker("swarm", "join-token", "--quiet", "worker").strip()
     worker.docker("swarm", "join", f"--token={token}", f"{manager.address}:2377")
     finding = scene.findings(**UNDECLARED)["address_unusable", "m1"]

@@ -18,7 +18,8 @@ def unsettled_reasons(swarm: Swarm) -> list[str]:
     """Return the signs that a swarm's state is still changing, so that a second query may give a different result."""
     if swarm.host is None:
         return _pending_election(swarm)
-    return [*disagreements(swarm), *_transient_node_states(swarm.view.nodes)]
+    hung = {info.node_id for info in swarm.infos.values() if info.hung_process}  # waiting does not bring them back
+    return [*disagreements(swarm), *_transient_node_states([node for node in swarm.view.nodes if node.id not in hung])]
 
 
 def disagreements(swarm: Swarm) -> list[str]:

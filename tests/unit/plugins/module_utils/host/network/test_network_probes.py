@@ -190,3 +190,25 @@ def test_tcp_is_probed_only_with_the_ports(monkeypatch: pytest.MonkeyPatch, gath
     survey = mock.Mock(state="worker", local=mock.Mock(node_address="192.0.2.1"))
     seen = overlay.overlay_facts(mock.Mock(params={"gather": gather}), survey)
     assert (seen.networks[0].paths, connect.called) == ([PathProbe("192.0.2.2", 1450, tcp)], bool(tcp))
+
+
+#: As Engine 28.5 logs it on a kernel without ESP.
+REFUSED_ESP = 'level=warning msg="Failed Adding rSA{%!s(PANIC=String method: runtime error)}: protocol not supported"'
+
+
+@pytest.mark.parametrize(
+    ("encrypted", "sizes", "logged", "esp"),
+    [
+        (True, [0], REFUSED_ESP, False),
+        (True, [0], 'level=warning msg="Failed Adding rSA{}: file exists"', None),
+        (True, [0, 1424], REFUSED_ESP, None),
+        (False, [0], REFUSED_ESP, None),
+    ],
+)
+def test_the_journal_explains_a_dead_encrypted_network(
+    encrypted: bool, sizes: list[int], logged: str, esp: Any
+) -> None:
+    host = mock.Mock(params={"service_name": "docker"}, run=lambda argv: (0, logged, ""))
+    host.daemon.active_for.return_value = 600
+    paths = [PathProbe("192.0.2.2", size) for size in sizes]
+    assert overlay._has_esp(host, [OverlayNetwork("n", "app", False, encrypted, [], paths=paths)]) is esp

@@ -12,6 +12,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.health im
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.operations.health.test_health import (
     away,
     disk,
+    everywhere,
     healthy,
     info,
     judge,
@@ -56,6 +57,12 @@ def test_a_hung_engine_is_one_error_without_further_queries(host, process, cure)
     verdict = judge(infos)
     assert named(verdict) == [("engine_unresponsive", "error", host)]
     assert cure in finding(verdict, "engine_unresponsive")["remedy"].split("ansible ")[1]
+    assert not health.plan(played(infos)).more
+
+
+@pytest.mark.parametrize("state", ["down", "unknown"])
+def test_a_hung_manager_that_has_missed_its_heartbeats_is_not_awaited(state):
+    infos = {**everywhere(lambda nodes: nodes["m3"].update(state=state)), "m3": hung("m3", "dockerd")}
     assert not health.plan(played(infos)).more
 
 

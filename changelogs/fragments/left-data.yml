@@ -10,4 +10,4 @@ breaking_changes:
     if the named service does not exist. To restore only the data, name the volume or the path.
 bugfixes:
   - restore_data - do not advise to recreate a removed service if a newer one writes to its data.
-  - backup_data, health - do not fail if a service is created while the facts are gathered.
+  - backup_data, health - do not fail if a service is removed while the facts are gathered.

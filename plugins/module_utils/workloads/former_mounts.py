@@ -5,8 +5,9 @@
 
 A service has left a volume or a path if that still has content, no service writes to it, and what the service has mounted
 at the same target since has not got its data. The new source has the data if it was filled before the change, or has the
-files of the old one (data/volumes/successors.py). After a change of image, which may store the data in another form, half
-of the size leaves the question open.
+files of the old one (data/volumes/successors.py). Nothing shows whether a dump was loaded. So half of the size leaves the
+question open if the change looks planned: it came with another image, the service was stopped for it, or the volume was
+created beforehand.
 """
 
 from __future__ import annotations
@@ -43,6 +44,7 @@ class FormerMount:
     source: str
     until: str  #: the last time at which the service is known to have had this mount
     image: str = ""  #: that of the service then
+    was_stopped: bool = False  #: whether the service was scaled to 0 then
 
     @property
     def data(self) -> LocalData:
@@ -136,11 +138,11 @@ class MountHistory:
             previous = service.get("PreviousMounts")
             if not previous:
                 continue
-            until = moment_text(seconds_of(previous["Until"]) - _UPDATE_LEAD)
+            state = moment_text(seconds_of(previous["Until"]) - _UPDATE_LEAD), previous["Image"], previous["WasStopped"]
             for task in filter(lambda task: task.node_id, self._histories[service["ID"]]):
                 for mount in previous["Mounts"]:
                     for data in self._local_data(service, mount, task):
-                        yield FormerMount(name, _target(mount), task.node_id, data.source, until, previous["Image"])
+                        yield FormerMount(name, _target(mount), task.node_id, data.source, *state)
 
     def _local_data(self, service: Json, mount: Json, task: Task) -> list[LocalData]:
         """Return what a mount means for a task: its data, or nothing if it is read-only, disposable or shared."""
@@ -186,11 +188,9 @@ class MountHistory:
         between = {(other.node_id, other.data) for other in later}
         if any(self._has_data(*place, former, old) for place in places | between):
             return None
-        copies = [copy for copy in (self._copy(*place) for place in places) if copy]
-        if is_lasting and not copies:
+        if is_lasting and not any(self._copy(*place) for place in places):
             return LeftData(former, instead, Migration.UNSEEN)
-        has_half = old.sampled_size and any(2 * copy.sampled_size >= old.sampled_size for copy in copies)
-        is_converted = has_half and _tag(former.image) != _tag(_image(service))
+        is_converted = any(self._may_have_dump(*place, former, old) for place in places)
         is_previous = {other.data for other in later} <= {former.data, *(data for dummy, data in places)}
         return LeftData(former, instead, Migration.POSSIBLE if is_converted else Migration.MISSED, is_previous)
 
@@ -199,9 +199,21 @@ class MountHistory:
         new = self._copy(node_id, data)
         if new is None or not new.filled or data == former.data:
             return False
-        uses = (mount.created for mount in self._hosts[node_id].changed_mounts if mount.source == data.source)
-        is_prepared = new.filled < min([seconds_of(former.until), *uses])
+        is_prepared = min(new.filled, new.oldest_file or new.filled) < self._first_use(node_id, data, former)
         return is_prepared or former.source in new.copied_from or new.since < old.since
+
+    def _may_have_dump(self, node_id: str, data: LocalData, former: FormerMount, old: DataCopy) -> bool:
+        """Whether a change looks planned, and the new source is not known to be less than half as large as the old one."""
+        new = self._copy(node_id, data)
+        if new is None or not new.filled or 0 < 2 * new.sampled_size < old.sampled_size:
+            return False
+        has_other_image = _tag(former.image) != _tag(_image(self._services[former.service]))
+        return has_other_image or former.was_stopped or 0 < new.created < self._first_use(node_id, data, former)
+
+    def _first_use(self, node_id: str, data: LocalData, former: FormerMount) -> float:
+        """Return the earliest time at which the service may have mounted the successor of a former mount."""
+        uses = (mount.created for mount in self._hosts[node_id].changed_mounts if mount.source == data.source)
+        return min([seconds_of(former.until) + _UPDATE_LEAD, *uses])
 
 
 def _target(mount: Json) -> str:

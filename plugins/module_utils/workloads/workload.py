@@ -13,7 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ..encoding import Json
-from ..engine.model import Node, Task
+from ..engine.model import Node, Task, replicas_of
 from ..engine.services.activity import Activity, abandoned_tasks, activity_of, may_have_finished, runs_to_completion
 from ..engine.services.placement import SchedulerNode, constraints_of, is_active
 from ..engine.services.purpose import PURPOSE, SCHEDULED, purpose_of
@@ -217,7 +217,9 @@ def _previous_mounts(service: Json) -> dict[str, t.Any]:
     changed = (service.get("UpdateStatus") or {}).get("StartedAt") or service.get("UpdatedAt")
     if not changed or all(mount in mounts_of(service["Spec"]) for mount in mounts_of(previous)):
         return {}
-    return {"PreviousMounts": {"Image": "", **_container_without_secrets(previous), "Until": changed}}
+    was_stopped = "Replicated" in previous["Mode"] and not replicas_of(previous)
+    container = {"Image": "", **_container_without_secrets(previous)}
+    return {"PreviousMounts": {**container, "Until": changed, "WasStopped": was_stopped}}
 
 
 def _is_public(label: str) -> bool:

@@ -23,6 +23,7 @@ from ...encoding import Json
 from ...engine.model import TASK_ID_LABEL
 from ...engine.services.host_storage import DataCopy, TaskMount
 from ...engine.services.storage import is_anonymous_name
+from ..files.identity import birth_time
 from ..files.shares import is_stalled, is_stalled_point
 from .locations import is_started, service_of
 
@@ -31,6 +32,7 @@ _MOST_ENTRIES = 3000
 _MOST_GUESSES = 5
 #: Seconds for which an old task may still write after its successor has started.
 _OVERLAP = 60
+_MOST_BIRTHS = 100
 _HEAD = 4096
 _SECOND = 10**9
 
@@ -90,8 +92,7 @@ def with_comparisons(
             continue
         with contextlib.suppress(OSError):  # what cannot be read is no proof of a copy
             for source in (old, new):
-                size = sum(file.st_size for file in sample(paths[source])[0].values())
-                filled[source] = dataclasses.replace(filled[source], sampled_size=size)
+                filled[source] = _measured(filled[source], paths[source], sample(paths[source])[0])
             originals, is_whole = sample(paths[old])
             files = sample(paths[new])[0]
             if _shares_a_file(originals, files, filled[old].since) or (
@@ -141,6 +142,13 @@ def _sample(root: Path) -> tuple[_Sample, bool]:
                     )
                 pending.extend(Path(entry) for entry in listed if not is_stalled_point(entry))
     return files, not pending
+
+
+def _measured(copy: DataCopy, root: Path, files: _Sample) -> DataCopy:
+    """Add to a copy the size of these files, and the birth of the oldest: a database keeps moving their change times."""
+    births = (birth_time(root / name) // _SECOND for name in itertools.islice(files, _MOST_BIRTHS))
+    size = max(sum(file.st_size for file in files.values()), 1)
+    return dataclasses.replace(copy, sampled_size=size, oldest_file=min(filter(None, births), default=0))
 
 
 def _shares_a_file(originals: _Sample, files: _Sample, since: int) -> bool:

@@ -61,6 +61,7 @@ class DataCopy:
     sampled_size: int = (
         0  #: bytes in its first files, if it was compared with another copy (data/volumes/successors.py)
     )
+    oldest_file: int = 0  #: the birth of the oldest among those
     copied_from: t.Sequence[str] = ()  #: the volumes and paths whose files that comparison has found in it
 
     @property

@@ -303,9 +303,8 @@ class LedgerComparison:
         certain: list[MissingData] = []
         suspected: list[MissingData] = []
         for located in self._located:
-            if (
-                located.service in self._jobs or located.service not in self._swarm.services
-            ):  # it is newer than its facts
+            is_removed = located.service not in self._swarm.services  # while the facts were gathered
+            if is_removed or located.service in self._jobs:
                 continue
             task = located.as_server or located
             service = self._swarm.services[task.service]

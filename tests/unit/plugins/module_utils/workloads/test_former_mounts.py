@@ -36,7 +36,7 @@ class Site:
     def __init__(self, folder):
         self.folder = folder
         self.tasks, self.containers, self.others = [], [], []
-        self.filled, self.service = {}, {"ID": "db"}
+        self.created, self.filled, self.service = {}, {}, {"ID": "db"}
         self.deploy("a", OLD)
 
     @property
@@ -71,7 +71,10 @@ class Site:
 
     def left(self, recorded=(), is_inspected=True):
         volumes = {name: self.folder / name for name in self.filled}
-        copies = [DataCopy("volume", name, filled=at, written=at, lineage=name) for name, at in self.filled.items()]
+        copies = [
+            DataCopy("volume", name, created=self.created.get(name, at - 1), filled=at, written=at, lineage=name)
+            for name, at in self.filled.items()
+        ]
         mounts = successors.changed_mounts(self.containers)
         copies = successors.with_comparisons(copies, self.containers, mounts, volumes)
         listed = [mount["Name"] for container in self.containers for mount in container["Mounts"]]
@@ -137,6 +140,26 @@ def test_a_file_of_the_image_is_no_proof_of_a_copy(site):
 def test_another_image_needs_half_of_the_size(site, rows, expected):
     site.deploy("b", {"17/orders": "y" * rows}, image="db:17")
     assert site.left() == [("a", expected)]
+
+
+@pytest.mark.parametrize(("files", "expected"), [(FRESH, "POSSIBLE"), ({"id": "x"}, "MISSED"), (None, "MISSED")])
+def test_a_service_that_was_stopped_for_the_change_may_have_loaded_a_dump(site, files, expected):
+    site.service["Spec"]["Mode"]["Replicated"]["Replicas"] = 0
+    site.deploy("b", files)
+    del site.containers[0], site.tasks[0]
+    assert site.left() == [("a", expected)]
+
+
+def test_a_volume_that_was_created_beforehand_may_have_been_filled(site):
+    site.deploy("b", FRESH)
+    site.created["b"] = START + 900
+    assert site.left() == [("a", "POSSIBLE")]
+
+
+def test_a_file_that_was_there_before_the_change_counts_although_it_keeps_changing(site, monkeypatch):
+    site.deploy("b", FRESH)
+    monkeypatch.setattr(successors, "birth_time", lambda file: (START + 900) * 10**9)
+    assert site.left() == []
 
 
 def test_going_back_is_no_loss_but_repeating_the_mistake_is(site):

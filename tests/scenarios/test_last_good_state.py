@@ -85,16 +85,18 @@ def test_the_first_command_cures_each_service(scene: Scene) -> None:
 
     found = scene.findings(**QUICK)
 
+    first = {name: finding for (code, name), finding in reversed(found.items())}
     assert "-value" not in scene.lines
     assert "service rollback" not in scene.lines
-    assert "secrets (pw_v1 -> pw_v2); secret pw_v1 was removed" in found["update_paused", "paused"]["what"]
+    assert "secrets (pw_v1 -> pw_v2); secret pw_v1 was removed" in first["paused"]["what"]
     assert "image (busybox:latest -> absent:1); args, env.TOKEN" in found[BELOW, "twice"]["what"]
     assert "No deployment explains this" in found[BELOW, "own"]["what"]
     assert "bring_back" not in found[BELOW, "own"]["remedy"]
     manager.run("docker service rm own")
-    broken = [("update_paused", "paused"), ("reference_missing", "rolled"), (BELOW, "labelled"), (BELOW, "twice")]
-    for key in broken:
-        follow_first_command(scene, found[key]["remedy"])
+    broken = [("reference_missing", "rolled"), ("update_paused", "paused"), (BELOW, "labelled"), (BELOW, "twice")]
+    assert found.keys() >= set(broken)
+    for dummy, name in broken:
+        follow_first_command(scene, first[name]["remedy"])
 
     wait_until(lambda: scene.findings(**QUICK).keys().isdisjoint(broken), timeout=120, what="the remedies to work")
     assert container_spec(scene, "twice")["Env"] == ["TOKEN=first-value"]
@@ -122,3 +124,25 @@ def test_history_undoes_two_accidents_and_then_offers_nothing(scene: Scene) -> N
     again = history()
     assert "Nothing is left to undo" in again
     assert "bring_back" not in again
+
+
+def test_a_backup_has_the_state_that_the_log_has_lost(scene: Scene) -> None:
+    """Switching autolock makes the earlier entries of the log unreadable."""
+    manager = scene["m1"]
+    scene.service("late", "--env STAGE=good")
+    await_running(scene, "late")
+    scene.playbook(scene.lab, "backup", {"backup_method": "hot"})
+    time.sleep(2)
+    manager.run(f"{UPDATE} --args false --env-add STAGE=bad late")
+    await_words(scene, "docker service inspect late", "update paused")
+    manager.run(
+        "docker swarm update --autolock=true >/dev/null; sleep 5; docker swarm update --autolock=false; sleep 5"
+    )
+
+    finding = scene.findings(**QUICK)[BELOW, "late"]
+
+    assert "does not reach back" in finding["what"]
+    assert "args, env.STAGE" in finding["what"]
+    follow_first_command(scene, finding["remedy"])
+    await_running(scene, "late")
+    assert container_spec(scene, "late")["Env"] == ["STAGE=good"]

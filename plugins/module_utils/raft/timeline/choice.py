@@ -162,13 +162,13 @@ class StateFinder:
         recent = [deployment for deployment in known if deployment.events[-1].index >= first]
         older = [deployment for deployment in reversed(known) if deployment.events[-1].index < first]
         services = {event.name for event in own if event.kind == "services"}
-        broken = {name for name in services if self.runs(name) and not self._worked_at(name, NEVER - 1)}
+        broken = {name for name in services if self.runs(name) and self.runs(name)[-1].until != NEVER}
         for deployment in [*recent, *older]:
             index = self._index_before(deployment, own)
             changed = [event for later in known if later.index >= deployment.index for event in later.events]
             differences = self._undoing(changed, index)
             reverted = {found.name for found in differences if found.kind == "service"}
-            if not all(self._worked_at(name, index) for name in reverted) or not self._is_in_reach(differences, index):
+            if not self._is_good(reverted, index, deployment.start) or not self._is_in_reach(differences, index):
                 continue
             # A later state is better if only that repairs a service: one that is newer, or that was given an old spec again.
             unrepaired = broken.intersection(event.name for event in changed) - reverted
@@ -177,6 +177,11 @@ class StateFinder:
             objects = self._selectors(differences, index)
             return EarlierState(moment_text(deployment.start), self._point(index), objects, differences)
         return None
+
+    def _is_good(self, names: t.Collection[str], index: int, time: float) -> bool:
+        """Whether these services had working specs at an index. One that had long been broken does not take the others back."""
+        bad = [self.timeline.version_at(name, index) for name in names if not self._worked_at(name, index)]
+        return not bad or (len(bad) < len(names) and all(spec and time - spec.time > _UNDO_PERIOD for spec in bad))
 
     def _is_repaired_later(self, name: str, index: int) -> bool:
         """Whether the last good state of a service is after an index, and differs from its present state."""
@@ -228,13 +233,15 @@ class StateFinder:
         return list(dict.fromkeys(found for name in names for found in service_differences(self.timeline, name, index)))
 
     def _worked_at(self, name: str, index: int) -> bool:
-        """Whether a service had a version that ran at an index, or was scaled to 0, or is older than all that the log knows."""
+        """Whether a service had a spec at an index that has run, or one that the log cannot judge."""
         version = self.timeline.version_at(name, index)
         if version is None:
             return False
         if version.fields.get("replicas") == 0 or not self.timeline.tasks[version.service_id]:
             return True
-        return any(run.version is version and index < run.until for run in self.runs(name))
+        if not self.runs(name) and self.timeline.current(name) is None:  # its last spec is all that there is to offer
+            return version is self.timeline.versions[name][-1]
+        return any(run.version is version for run in self.runs(name))
 
     def _deployments(self, events: t.Iterable[ObjectEvent]) -> list[LoggedDeployment]:
         """Group what bring_back can undo. An object that changes again begins a new deployment."""

@@ -14,6 +14,8 @@ from .recording import BEFORE_LOG, NEVER, PREVIOUS, TaskLife, TimedSpec, Timelin
 #: Seconds for which a task must run. After crashes it must also outlive the quickest of them twice, up to _CERTAIN.
 _PROBATION = 10
 _CERTAIN = 600
+#: Seconds after which a single crash says nothing against a version.
+_SINGLE_CRASH = 60
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,7 +53,7 @@ def good_runs(timeline: Timeline, name: str, now: int) -> list[GoodRun]:
     for version in timeline.versions.get(name, ()):
         served = list(_served(timeline, version, now))
         crashes = [part.seconds for part in served if part.has_crashed]
-        needed = min(_CERTAIN, _PROBATION + 2 * min(crashes, default=0))
+        needed = min(_CERTAIN if len(crashes) > 1 else _SINGLE_CRASH, _PROBATION + 2 * min(crashes, default=0))
         if version.until != NEVER and not crashes:
             needed = min(needed, longest + 1)
         is_job = _is_job(version)

@@ -79,9 +79,8 @@ def explained(
 
 
 def _deferring(finding: Finding, undoing: Finding | None) -> Finding:
-    """Replace a remedy that would be printed before the return of its service, or that would change the spec to be reverted."""
-    is_lesser = undoing and _question(finding) and finding.severity != undoing.severity
-    if undoing and (is_lesser or finding.id == "service_unpinned"):
+    """Let a further finding of a service refer to the one that returns it. A pin would change the spec to be reverted."""
+    if undoing and (_question(finding) or finding.id == "service_unpinned"):
         return dataclasses.replace(finding, remedy=f"Fix {undoing.id} first")
     return finding
 

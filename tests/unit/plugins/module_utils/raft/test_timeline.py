@@ -271,3 +271,45 @@ def test_a_removed_secret_and_its_return(log: WrittenLog) -> None:
     assert undo(log).objects == ["secret/pw1"]
     log.create("secrets", "pw1", b"old")
     assert undo(log).differences == []
+
+
+@pytest.mark.parametrize("life", [3, 100])
+def test_a_removed_stack_returns_with_a_service_that_had_crashed(log: WrittenLog, life: int) -> None:
+    log.deploy("shop_db")
+    log.deploy("shop_web")
+    log.wait(life)
+    log.end("shop_web")
+    log.wait(20)
+    log.remove("services", "shop_db")
+    log.remove("services", "shop_web")
+    assert changes(undo(log, "stack/shop")) == [("shop_db", "removed"), ("shop_web", "removed")]
+
+
+def test_one_late_crash_does_not_spoil_a_version(log: WrittenLog) -> None:
+    running(log, "web", image="app:0")
+    log.deploy("web")
+    crash(log, "web", 100)
+    log.deploy("web", "pending", image="app:2")
+    assert changes(log.read().last_good("web")) == [IMAGE]
+
+
+def test_a_service_that_crashed_with_its_database_is_no_reason_to_stay(log: WrittenLog) -> None:
+    running(log, "shop_db", "shop_web")
+    log.deploy("shop_db", "pending", image="app:2")
+    crash(log, "shop_web", 2, 1)
+    log.wait(30)
+    log.remove("services", "shop_db")
+    log.remove("services", "shop_web")
+    for state in (undo(log), undo(log, "stack/shop")):
+        assert (state.at, state.objects) == ("2026-01-01T00:59:59Z", ["stack/shop"])
+
+
+def test_a_service_that_was_broken_for_days_does_not_take_its_stack_back(log: WrittenLog) -> None:
+    running(log, "shop_db", "shop_web")
+    log.deploy("shop_web", "failed", image="app:2")
+    log.wait(47 * HOUR)
+    running(log, "shop_db", image="app:2")
+    before = len(log.entries)
+    log.remove("services", "shop_db")
+    log.remove("services", "shop_web")
+    assert undo(log, "stack/shop").at == str(before)

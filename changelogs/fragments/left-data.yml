@@ -1,7 +1,7 @@
 ---
 minor_changes:
-  - health - report a service that has left its data by a changed or dropped mount (``service_left_data``), and a directory
-    that was deleted under a running task (``mount_deleted``), each with the command that gets the data back.
+  - health - report a service that has left its data by a changed or dropped mount (``service_left_data``), and a
+    directory that was deleted under a running task (``mount_deleted``), each with the command that gets the data back.
   - restore_data - ``service/NAME`` finds the volumes of a service that was renamed after the backup.
 breaking_changes:
   - backup_data - a recovery point is incomplete while a service has left its data, or a task has a deleted directory.

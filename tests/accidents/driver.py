@@ -96,9 +96,10 @@ class Driver:
         return reply
 
     def _way_on(self, refusal: Reply) -> str | None:
-        """Return the first new command of a failed run, preferably one from its error."""
+        """Return the first new command of a failed run, preferably from its error. `health` comes next anyway."""
         error = refusal.output[max(0, refusal.output.find("ERROR")) :]
-        return self._first_new(commands_in(error) + commands_in(refusal.output))
+        offered = commands_in(error) + commands_in(refusal.output)
+        return self._first_new([command for command in offered if not command.endswith("quorate.swarm.health")])
 
     def _first_new(self, commands: list[str]) -> str | None:
         return next((command for command in commands if command not in self._succeeded | self._failed), None)

@@ -127,6 +127,11 @@ def test_the_command_of_a_refusal_is_the_next_paste() -> None:
     assert (driver.pastes, outcome) == ([BRING_BACK, RESTORE, BRING_BACK], Outcome.SOLVED)
 
 
+def test_a_pointer_to_health_costs_no_paste() -> None:
+    refusal = Reply(2, "ERROR: no. For details: ansible-playbook -i /srv/inventory quorate.swarm.health\n")
+    assert drive({"health": SICK, "history": Reply(0, ""), BRING_BACK: refusal})[0].pastes == [BRING_BACK]
+
+
 def test_the_driver_gives_up_after_five_pastes() -> None:
     commands = [f"docker service logs s{number}" for number in range(6)]
     replies = dict.fromkeys(commands, Reply(0, "")) | {"health": Reply(2, "\n    ".join(["ERROR x", *commands]))}

@@ -68,6 +68,8 @@ def run_case(case: Case, lab: Lab, terminal: Terminal) -> Verdict:
         note_commands(stack, terminal)
     require_working(stack, backed_up)
     acknowledged = backed_up | observer.write(stack, 3)
+    # The owner knows that the later release was good, although the lab has put it only seconds before the accident.
+    since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 5)) if case.has_later_release else "30m"
     time.sleep(QUIET_TIME)
     for accident in case.accidents:
         terminal.note(f"accident: {accident.name}")
@@ -86,7 +88,7 @@ def run_case(case: Case, lab: Lab, terminal: Terminal) -> Verdict:
         terminal.note(f"oracle: {'; '.join(wrong) or 'the application works'}")
         return not wrong
 
-    history = terminal.playbook("history", history_objects=f"stack/{stack.name}", history_since="30m")
+    history = terminal.playbook("history", history_objects=f"stack/{stack.name}", history_since=since)
     driver = Driver(terminal.playbook("health"), history, terminal.shell, works)
     with observer.watching_writers(lab) as second_writers:
         driver.drive()

@@ -17,8 +17,9 @@ ACCIDENTS = Path(__file__).resolve().parents[1] / "accidents"
 
 @pytest.mark.recovery
 def test_pasting_undoes_an_accident(tmp_path: Path) -> None:
-    command = [sys.executable, str(ACCIDENTS), "--seeds=15", f"--results={tmp_path}"]
+    """The application gets a wrong secret, and the old one is removed. A node loses the label of the database."""
+    command = [sys.executable, str(ACCIDENTS), "--seeds=6,21", f"--results={tmp_path}"]
     run = subprocess.run(command, capture_output=True, text=True, check=False)
     transcripts = "".join(path.read_text() for path in tmp_path.glob("*/seed-*.txt"))
     assert run.returncode == 0, transcripts + run.stdout + run.stderr
-    assert "1 seeds: 1 solved" in run.stdout
+    assert "2 seeds: 2 solved" in run.stdout

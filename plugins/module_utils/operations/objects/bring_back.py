@@ -471,7 +471,16 @@ class BringBack:
             f"service {change.entry.name}: " + problem for change in changes for problem in change.placement.problems
         ]
         if problems and not self.swarm.policy.allow_empty:
-            raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY, lacks_data=self._before_removal())
+            index = self._before_removal() if any(map(self._lacks_data, changes)) else 0
+            raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY, lacks_data=index)
+
+    def _lacks_data(self, change: ObjectChange) -> bool:
+        """Whether a service cannot be placed, and all nodes are known to lack one of its volumes."""
+        volumes = (
+            local_data(change.body, self.swarm.policy, values={"Task.Slot": "1"}) if change.placement.problems else ()
+        )
+        hosts = [self.swarm.hosts.get(node_id) for node_id in self.swarm.places]
+        return any(all(host and host.holds(data) is False for host in hosts) for data in volumes)
 
     def _before_removal(self) -> int:
         """Return the last log index at which all removed services that return existed; 0 if there are none."""

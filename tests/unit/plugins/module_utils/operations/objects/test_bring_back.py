@@ -665,3 +665,11 @@ def test_a_task_that_has_left_its_data_since_that_point_returns_to_it(go_back, s
     ]
     go_back(volumes={"id-m1": [], "id-w1": ["data"], "id-w2": ["data"]}, host_storage=storage)
     assert scheduler.nodes_of(db) == [node]
+
+
+@pytest.mark.parametrize(("volumes", "index"), [([], 8), (["data"], 0)])
+def test_a_refusal_names_the_point_for_a_restore_only_if_the_data_is_gone(bring_back, store, scheduler, volumes, index):
+    store.add_service(api_service("db", container=VOLUME), "w2")
+    scheduler.swarm.nodes["id-w2"]["Spec"]["Availability"] = "pause"
+    refused = bring_back(objects=["service/db"], volumes={"id-m1": [], "id-w1": [], "id-w2": volumes})
+    assert refused["error_details"] == {"lacks_data": index}

@@ -6,7 +6,7 @@ minor_changes:
 breaking_changes:
   - backup_data - a recovery point is incomplete while a service has left its data, or a task has a deleted directory.
     If you no longer need an old volume, remove it, or add it to ``swarm_disposable_volumes``.
-  - restore_data - refuse to restore a service's data into a volume that it no longer mounts, and fail after the restore
+  - restore_data - refuse to restore a service into a volume that it no longer mounts, and fail after the restore
     if the named service does not exist. To restore only the data, name the volume or the path.
 bugfixes:
   - restore_data - do not advise to recreate a removed service if a newer one writes to its data.

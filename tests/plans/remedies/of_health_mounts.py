@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from unittest import mock
 
@@ -42,6 +43,7 @@ def backups_report_the_old_volume_until_it_is_given_up(user):
     rename_the_volume(user)
     user.inventory["swarm_data_repository"] = {**user.inventory["swarm_data_repository"], "keep_last": 1}
     (first,) = manifests(user)
+    assert re.search(r"ansible-playbook \S+|docker service", user.run("health").output)[0].endswith("bring_back")
     for minutes in (1.5, 1):
         backup = back_up(user, minutes_ago=minutes)
         assert backup.failed and "INCOMPLETE. Service db has left its data" in backup.output

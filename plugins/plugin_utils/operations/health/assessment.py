@@ -172,6 +172,8 @@ def _reported(
         for finding in found
         if finding.id in UNCERTAIN_STATE or not accepted.covers(finding.id, finding.object)
     ]
+    emptied = mounted_data.services_without_data(findings)  # a pin would tie them to their empty volumes
+    findings = [finding for finding in findings if finding.id != "service_unpinned" or finding.object not in emptied]
     return sorted(findings, key=lambda finding: SEVERITIES.index(finding.severity))
 
 

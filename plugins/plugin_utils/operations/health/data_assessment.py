@@ -62,18 +62,22 @@ def assess_data(play: Play, health: SwarmHealth, swarm: Swarm | None, reader: st
     accepted = AcceptedFindings(play.shared.swarm_accepted_findings, names)
     unknown = Readiness(health.cluster_id, problem=backups.problem or "there is no recovery point")
     readiness = (backups.readiness or unknown).accepting(play.shared.swarm_accepted_findings)
+    # A backup cannot succeed for such a service, and its new volume is not the one to protect.
+    emptied = mounted_data.services_without_data(
+        finding for finding in earlier if not accepted.covers(finding.id, finding.object)
+    )
+    settled = dataclasses.replace(
+        data, volumes=[volume for volume in data.volumes if emptied.isdisjoint(volume.services)]
+    )
     findings += [
         *data_backups.check_readiness(readiness, is_required=play.shared.swarm_require_readiness and not data.problem),
         *data_backups.check_repository(data),
         *data_backups.check_copies(backups),
         *data_backups.check_kept_copies(backups),
         *data_backups.check_verifications(data, accepted),
-        *data_backups.check_backups(data, accepted, options.data_hours, play.now),
+        *data_backups.check_backups(settled, accepted, options.data_hours, play.now),
         *data_backups.check_selection(data, accepted),
     ]
-    # A pin would tie such a service to its empty volume.
-    emptied = {finding.object for finding in findings if finding.id == "data_lost"}
-    earlier = [finding for finding in earlier if finding.id != "service_unpinned" or finding.object not in emptied]
     return with_findings(play, dataclasses.replace(health, data=data, readiness=readiness), [*earlier, *findings])
 
 

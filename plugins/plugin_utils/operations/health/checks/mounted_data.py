@@ -37,6 +37,11 @@ def check_mounted_data(seen: Observation, point: Point | None = None) -> Finding
         yield finding
 
 
+def services_without_data(findings: t.Iterable[Finding]) -> set[str]:
+    """Return the services that these findings show to run on other data than their own."""
+    return {finding.object for finding in findings if finding.id in (LEFT_MOUNT, "mount_deleted", "data_lost")}
+
+
 def _deleted_mounts(seen: Observation, point: Point | None) -> Findings:
     tasks = {task.id: task for task in seen.history if task.service_id in seen.specs}
     for host, info in sorted(seen.swarm.infos.items()):

@@ -158,14 +158,16 @@ class StateFinder:
             for event in self.log.events
             if self._owner(event) in owners and (not words or any(map(event.matches, words)))
         ]
-        known = self._deployments(filter(self._has_good_past, own))
-        recent = [deployment for deployment in known if deployment.events[-1].index >= first]
-        older = [deployment for deployment in reversed(known) if deployment.events[-1].index < first]
+        undoable = list(filter(self._has_good_past, own))
+        recent = self._deployments(event for event in undoable if event.index >= first)
+        older = self._deployments(event for event in undoable if event.index < first)
         services = {event.name for event in own if event.kind == "services"}
         broken = {name for name in services if self.runs(name) and self.runs(name)[-1].until != NEVER}
-        for deployment in [*recent, *older]:
+        for deployment in [*recent, *reversed(older)]:
             index = self._index_before(deployment, own)
-            changed = [event for later in known if later.index >= deployment.index for event in later.events]
+            changed = [
+                event for later in [*older, *recent] if later.index >= deployment.index for event in later.events
+            ]
             differences = self._undoing(changed, index)
             reverted = {found.name for found in differences if found.kind == "service"}
             if not self._is_good(reverted, index, deployment.start) or not self._is_in_reach(differences, index):

@@ -313,3 +313,12 @@ def test_a_service_that_was_broken_for_days_does_not_take_its_stack_back(log: Wr
     log.remove("services", "shop_db")
     log.remove("services", "shop_web")
     assert undo(log, "stack/shop").at == str(before)
+
+
+def test_a_good_release_just_before_the_listing_stays(log: WrittenLog) -> None:
+    running(log, "shop_db", "shop_web")
+    log.deploy("shop_web", image="app:2")
+    log.wait(5)
+    log.deploy("shop_db", "failed", image="app:2")
+    finder = log.read()
+    assert finder.before_changes(finder.log.events[-1:], has_start=True).objects == ["service/shop_db"]

@@ -30,8 +30,8 @@ def deployment(function: Callable[[Stack], None]) -> Callable[[Stack], None]:
 
 
 def run_deployments(seed: int, lab: Lab, terminal: Terminal) -> Iterator[tuple[str, list[str]]]:
-    """Yield the name of each deployment, and the errors of `health` after it."""
-    shape = replace(Shape.draw(seed), database="postgresql", has_recipe=True, exits_without_database=False)
+    """Yield the name of each deployment, and the errors of `health` and of a nightly backup after it."""
+    shape = replace(Shape.draw(seed), database="postgresql", db="db", has_recipe=True, exits_without_database=False)
     stack = Stack(lab, shape, random.Random(f"{seed} owner"))
     records = trial.install(stack, terminal)
     for number, deploy in enumerate(DEPLOYMENTS, 1):
@@ -41,11 +41,16 @@ def run_deployments(seed: int, lab: Lab, terminal: Terminal) -> Iterator[tuple[s
         time.sleep(trial.NOTICE_TIME)
         trial.require_working(stack, records)
         records |= observer.write(stack, 1)
-        health = terminal.shell(terminal.playbook("health"))
-        errors = re.findall(r"(?m)^ *(ERROR.*)", health.output)
-        yield deploy.__name__, errors or ([f"health exited {health.status}"] if health.status else [])
+        errors = _errors_of(terminal, "health")
         if number % _PER_DAY == 0:
-            trial.back_up(terminal)
+            errors += _errors_of(terminal, "backup_data")
+        yield deploy.__name__, errors
+
+
+def _errors_of(terminal: Terminal, playbook: str) -> list[str]:
+    reply = terminal.shell(terminal.playbook(playbook))
+    errors = re.findall(r"(?m)^ *(ERROR.*)", reply.output)
+    return errors or ([f"{playbook} exited {reply.status}"] if reply.status else [])
 
 
 def _stop(stack: Stack, name: str) -> None:

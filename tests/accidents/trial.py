@@ -38,11 +38,6 @@ def require_working(stack: Stack, records: frozenset[str]) -> None:
         raise LabError(f"{stack.name} does not work without an accident: {'; '.join(wrong)}")
 
 
-def back_up(terminal: Terminal) -> None:
-    if terminal.shell(terminal.playbook("backup_data")).status:
-        raise LabError("the nightly backup has failed")
-
-
 def install(stack: Stack, terminal: Terminal) -> frozenset[str]:
     """Deploy a stack, write to it, and back it up. Returns the records that the backup must have."""
     terminal.note(str(stack.shape))
@@ -50,7 +45,8 @@ def install(stack: Stack, terminal: Terminal) -> frozenset[str]:
     require_working(stack, frozenset())
     records = observer.write(stack, 5)
     note_commands(stack, terminal)
-    back_up(terminal)
+    if terminal.shell(terminal.playbook("backup_data")).status:
+        raise LabError("the nightly backup has failed")
     return records
 
 

@@ -86,7 +86,7 @@ class MountHistory:
         self._histories = by_service(workloads.tasks)
         servers = (service for service in workloads.services if not workloads.runs_to_completion(service))
         self._services = {service["Spec"]["Name"]: service for service in servers}
-        self._recorded = list(recorded)
+        self._recorded = [self._with_stop(former) for former in recorded]
 
     def current(self, now: str) -> list[FormerMount]:
         """Return the mounts to which tasks write now, as a record for later comparisons."""
@@ -143,6 +143,22 @@ class MountHistory:
                 for mount in previous["Mounts"]:
                     for data in self._local_data(service, mount, task):
                         yield FormerMount(name, _target(mount), task.node_id, data.source, *state)
+
+    def _with_stop(self, former: FormerMount) -> FormerMount:
+        """Note if the service was scaled to 0 since a record: it has lost all its tasks of then, although its history has room."""
+        service = self._services.get(former.service)
+        if not service or "Replicated" not in service["Spec"]["Mode"] or "CreatedAt" not in service:
+            return former
+        tasks = self._histories[service["ID"]]
+        longest = max(collections.Counter(task.slot for task in tasks).values(), default=0)
+        limit = self._workloads.task_history_limit
+        first_task = min((seconds_of(task.created) for task in tasks), default=0)
+        has_lost_tasks = seconds_of(service["CreatedAt"]) <= seconds_of(former.until) < first_task
+        return (
+            dataclasses.replace(former, was_stopped=True)
+            if has_lost_tasks and (limit < 0 or longest < limit)
+            else former
+        )
 
     def _local_data(self, service: Json, mount: Json, task: Task) -> list[LocalData]:
         """Return what a mount means for a task: its data, or nothing if it is read-only, disposable or shared."""

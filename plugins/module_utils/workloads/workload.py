@@ -63,6 +63,8 @@ class Workloads:
     abandoned: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     #: The IDs of the services for which a manager has found may_have_finished().
     possibly_finished: t.Container[str] = ()
+    #: How many tasks Swarm keeps for each slot. Negative if it keeps all, and 0 if that is unknown.
+    task_history_limit: int = 0
 
     @functools.cached_property
     def nodes(self) -> dict[str, Node]:
@@ -189,7 +191,7 @@ def without_secrets(service: Json) -> dict[str, t.Any]:
     template = service["Spec"]["TaskTemplate"]
     labels = spec.get("Labels") or {}
     return {
-        "ID": service["ID"],
+        **_only(service, "ID", "CreatedAt"),
         "UpdateStatus": _only(service.get("UpdateStatus") or {}, "State"),
         "Endpoint": _only(service.get("Endpoint") or {}, "Ports"),
         **_previous_mounts(service),

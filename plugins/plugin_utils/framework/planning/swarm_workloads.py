@@ -36,6 +36,7 @@ def workloads_of(play: Play, view: HostInfo, infos: t.Iterable[HostInfo]) -> Wor
         abandoned=swarm.abandoned if swarm else {},
         possibly_finished=swarm.possibly_finished if swarm else (),
         jobs=set(swarm.jobs) if swarm else (),
+        task_history_limit=(view.facts.cluster and view.facts.cluster.spec.task_history_limit) or 0,
     )
 
 

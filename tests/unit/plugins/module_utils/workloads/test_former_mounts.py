@@ -36,7 +36,7 @@ class Site:
     def __init__(self, folder):
         self.folder = folder
         self.tasks, self.containers, self.others = [], [], []
-        self.created, self.filled, self.service = {}, {}, {"ID": "db"}
+        self.created, self.filled, self.service = {}, {}, {"ID": "db", "CreatedAt": moment_text(START)}
         self.deploy("a", OLD)
 
     @property
@@ -69,7 +69,7 @@ class Site:
         running = {"DesiredState": "running", "Status": {"State": "running"}, "CreatedAt": moment_text(self.now)}
         self.tasks.append({"ID": name, "ServiceID": "db", "NodeID": "n1", "Slot": 1, **running})
 
-    def left(self, recorded=(), is_inspected=True):
+    def left(self, recorded=(), is_inspected=True, limit=5):
         volumes = {name: self.folder / name for name in self.filled}
         copies = [
             DataCopy("volume", name, created=self.created.get(name, at - 1), filled=at, written=at, lineage=name)
@@ -81,7 +81,7 @@ class Site:
         hosts = {"n1": HostStorage("n1", volumes=listed, copies=copies, changed_mounts=mounts)} if is_inspected else {}
         services = [without_secrets(service) for service in (self.service, *self.others)]
         node = SchedulerNode.from_api({"ID": "n1", "Spec": {}, "Description": {}, "Status": {"State": "ready"}})
-        workloads = Workloads(services, [Task.from_api(task) for task in self.tasks], [node])
+        workloads = Workloads(services, [Task.from_api(task) for task in self.tasks], [node], task_history_limit=limit)
         self.found = MountHistory(workloads, hosts, recorded).left()
         return [(left.former.source, left.migration.name) for left in self.found]
 
@@ -148,6 +148,21 @@ def test_a_service_that_was_stopped_for_the_change_may_have_loaded_a_dump(site, 
     site.deploy("b", files)
     del site.containers[0], site.tasks[0]
     assert site.left() == [("a", expected)]
+
+
+@pytest.mark.parametrize(
+    ("limit", "created", "expected"),
+    [(5, 0, "POSSIBLE"), (-1, 0, "POSSIBLE"), (2, 0, "MISSED"), (5, 1000, "MISSED")],
+    ids=["scaled to 0", "all tasks are kept", "the history is full", "the service was removed"],
+)
+def test_a_stop_is_still_seen_after_the_next_deployment(site, limit, created, expected):
+    """Scaling to 0 deletes the tasks, and a deployment replaces the previous spec."""
+    site.deploy("b", FRESH)
+    site.deploy("b")
+    del site.containers[0], site.tasks[0]
+    site.service["CreatedAt"] = moment_text(START + created)
+    recorded = [FormerMount("db", "/data", "n1", "a", moment_text(START + 500), "db:16")]
+    assert site.left(recorded, limit=limit) == [("a", expected)]
 
 
 def test_a_volume_that_was_created_beforehand_may_have_been_filled(site):

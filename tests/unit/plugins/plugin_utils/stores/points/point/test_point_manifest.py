@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.n
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.render import RenderContext, render
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.layout import wrap
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.choice.succession import Succession
-from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point import manifest
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point import manifest, needs
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.contents import contents_of, digest_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.data_snapshots import DATA_TAG
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import Point
@@ -112,6 +112,13 @@ def test_the_commands_that_an_earlier_release_has_stored_can_be_pasted(options):
         "Run: ansible-playbook -i new quorate.swarm.restore_data -e restore_data=volume/a.b",
         "    Or: ansible-playbook -i new quorate.swarm.health",
     ]
+
+
+def test_the_recorded_mounts_and_left_data_of_a_point_are_read():
+    recorded = json.loads((Path(__file__).parents[5] / "fixtures/recovery-point-3-mounts.json").read_text())
+    point = manifest.Point.parse(json.dumps({**encode(point_of()), **recorded}).encode(), "point")
+    assert encode(point.ledger.mounts) == recorded["ledger"]["mounts"]
+    assert [(need.kind, need.source) for need in point.needs.services["db"].data] == [(needs.UNMOUNTED, "shop_data")]
 
 
 def test_a_stored_failure_keeps_its_typed_values():

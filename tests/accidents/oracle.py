@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 RECORD = r"(row|file)-[0-9a-f]{16}"
+SILENT = "the application does not answer"
 
 
 class Outcome(enum.StrEnum):
@@ -52,7 +53,7 @@ def owed(acknowledged: Set[str], backed_up: Set[str], after_accident: Belongings
 def complaints(answer: str, settings: Mapping[str, str], records: Set[str]) -> list[str]:
     """Return what is wrong with an answer of the application, which must have these settings and records."""
     if not answer:
-        return ["the application does not answer"]
+        return [SILENT]
     reported = dict(re.findall(r"(?m)^(\w+)=(.*)$", answer))
     found = [
         f"{name} is {reported.get(name, 'missing')}, not {value}"

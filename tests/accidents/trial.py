@@ -72,11 +72,10 @@ def run_case(case: Case, lab: Lab, terminal: Terminal) -> Verdict:
         accident.happen(stack)
         note_commands(stack, terminal)
         time.sleep(NOTICE_TIME)
-    _wait_for_trouble(stack, acknowledged)
-    late = observer.write(stack, 2)
+    wrong = _wait_for_trouble(stack, acknowledged)
+    late = frozenset() if oracle.SILENT in wrong else observer.write(stack, 2)
     before = observer.belongings(stack)
     owed = oracle.owed(acknowledged, backed_up, before)
-    wrong = observer.complaints(stack, owed)
     terminal.note(f"oracle: {'; '.join(wrong)}. {len(owed)} records are owed, and {len(late)} were written since")
 
     def works(has_succeeded: bool) -> bool:
@@ -94,9 +93,10 @@ def run_case(case: Case, lab: Lab, terminal: Terminal) -> Verdict:
     return Verdict(*oracle.judge(wrong, harm, driver.reassurance), len(driver.pastes))
 
 
-def _wait_for_trouble(stack: Stack, records: frozenset[str]) -> None:
+def _wait_for_trouble(stack: Stack, records: frozenset[str]) -> list[str]:
     end = time.monotonic() + 60
-    while not observer.complaints(stack, records):
+    while not (wrong := observer.complaints(stack, records)):
         if time.monotonic() > end:
             raise LabError("the application has not noticed the accident")
         time.sleep(2)
+    return wrong

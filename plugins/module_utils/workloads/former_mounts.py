@@ -7,7 +7,7 @@ A service has left a volume or a path if that still has content, no service writ
 at the same target since has not got its data. The new source has the data if it was filled before the change, or has the
 files of the old one (data/volumes/successors.py). Nothing shows whether a dump was loaded. So half of the size leaves the
 question open if the change looks planned: it came with another image, the service was stopped for it, or the volume was
-created beforehand.
+created beforehand. So does a dropped directory, which often had code that is in the image now.
 """
 
 from __future__ import annotations
@@ -184,7 +184,7 @@ class MountHistory:
             return False
         for other in self._workloads.services:
             writable = (mount for mount in storage.mounts_of(other["Spec"]) if not mount.get("ReadOnly"))
-            if any(_names(other, mount, former.source) for mount in writable):
+            if any(_covers(other, mount, former.source) for mount in writable):
                 return False
         return True
 
@@ -197,6 +197,8 @@ class MountHistory:
         old = self._copy(former.node_id, former.data)
         if old is None:
             return LeftData(former, instead, Migration.UNSEEN)
+        if not is_lasting and former.data.kind != "volume":
+            return None if old.is_file else LeftData(former, None, Migration.POSSIBLE)
         tasks = [task for task in self._histories[service["ID"]] if task.node_id] if is_lasting else []
         places = {(task.node_id, data) for task in tasks for data in self._local_data(service, mount, task)}
         if tasks and not places:  # the content of shared storage is not read
@@ -253,7 +255,7 @@ def _names(service: Json, mount: Json, source: str) -> bool:
 
 
 def _covers(service: Json, mount: Json, source: str) -> bool:
-    """Whether a mount gives a service access to a volume or a path, also by a directory above it."""
+    """Whether a mount gives a service access to a volume or a path, to a directory above it, or to a part of it."""
     path = mount.get("Source") or ""
-    is_above = path.startswith("/") and not storage.is_system_path(path) and storage.is_named(source, [path])
-    return is_above or _names(service, mount, source)
+    overlaps = storage.paths_overlap(path, source) and not storage.is_system_path(path)
+    return overlaps or _names(service, mount, source)

@@ -67,7 +67,9 @@ def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
     if not records.has_data(path):
         return dataclasses.replace(copy, is_empty=True, created=created)
     times = _change_times(real_path(path))
-    return dataclasses.replace(copy, created=created, filled=min(times), written=max(times))
+    return dataclasses.replace(
+        copy, created=created, filled=min(times), written=max(times), is_file=not real_path(path).is_dir()
+    )
 
 
 def _change_times(path: Path) -> list[int]:

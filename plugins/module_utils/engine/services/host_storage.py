@@ -63,6 +63,7 @@ class DataCopy:
     )
     oldest_file: int = 0  #: the birth of the oldest among those
     copied_from: t.Sequence[str] = ()  #: the volumes and paths whose files that comparison has found in it
+    is_file: bool = False  #: whether a bind mount has a single file
 
     @property
     def since(self) -> int:

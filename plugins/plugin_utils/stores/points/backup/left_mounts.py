@@ -58,7 +58,7 @@ class LeftMounts:
     @property
     def remedy(self) -> str:
         accept = f"If you no longer need the old data, {self.acceptance}"
-        if not self.is_certain:  # no command: an older image may not be able to read the service's other data
+        if not self.is_certain and self.left[0].instead:  # no command: going back would undo a migration
             return f"Check that the application has its data, or else deploy the earlier version. {accept}"
         command = go_back_command(self.service, self.left[0].former.until)
         return say.text(t"To go back, which keeps what it has written since: {command}. {accept}")

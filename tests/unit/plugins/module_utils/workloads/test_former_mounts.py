@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import shutil
 import time
@@ -225,3 +226,31 @@ def test_a_removed_volume_is_not_left(site):
     site.deploy("b", FRESH)
     del site.filled["a"]
     assert site.left() == []
+
+
+def bound(name, *paths):
+    mounts = [{"Type": "bind", "Source": path, "Target": path} for path in paths]
+    service = {"ID": name, "Spec": spec(name, "")}
+    service["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = mounts
+    return service
+
+
+@pytest.mark.parametrize(
+    ("services", "is_file", "expected"),
+    [
+        ([bound("web")], False, ["POSSIBLE"]),
+        ([bound("web", "/srv/www2")], False, ["POSSIBLE"]),
+        ([bound("web")], True, []),
+        ([bound("web", "/srv/www/uploads")], False, []),
+        ([bound("web"), bound("cron", "/srv/www/uploads")], False, []),
+        ([bound("web"), bound("cron", "/srv")], False, []),
+    ],
+    ids=["may be code", "similar name", "settings file", "narrowed", "partly used by another", "inside another's"],
+)
+def test_a_dropped_bind_mount_is_at_most_a_doubt_and_none_if_a_service_uses_a_part_of_it(services, is_file, expected):
+    copy = DataCopy("bind mount", "/srv/www", filled=START, written=START)
+    hosts = {"n1": HostStorage("n1", copies=[dataclasses.replace(copy, is_file=is_file)])}
+    node = SchedulerNode.from_api({"ID": "n1", "Spec": {}, "Description": {}, "Status": {"State": "ready"}})
+    workloads = Workloads([without_secrets(service) for service in services], [], [node])
+    recorded = [FormerMount("web", "/var/www", "n1", "/srv/www", moment_text(START))]
+    assert [left.migration.name for left in MountHistory(workloads, hosts, recorded).left()] == expected

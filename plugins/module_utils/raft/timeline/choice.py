@@ -75,6 +75,8 @@ class StateFinder:
         runs = [run for run in self.runs(name) if counts(run.version)]
         if runs:
             return self._state_of(name, runs[-1])
+        if replaced := self._replaced_by(name):
+            return self._state_of(replaced, self.runs(replaced)[-1])
         previous, *later = self.timeline.versions[name]
         if previous.index != PREVIOUS or not counts(previous) or has_crashed(self.timeline, previous, self.now):
             return None
@@ -83,6 +85,22 @@ class StateFinder:
         differences = service_differences(self.timeline, name, PREVIOUS)
         objects = [f"service/{name}"] if is_cause else []
         return EarlierState(moment_text(previous.until_time), "", objects, differences, has_run=False)
+
+    def _replaced_by(self, name: str) -> str:
+        """Return the removed service whose volume a new one that never ran has taken over; empty if there is none."""
+        own = self.timeline.versions[name]
+        if self.runs(name) or own[0].index <= BEFORE_LOG:
+            return ""
+        volumes = {mount for mount in mounts_by_target(own[-1]).values() if mount.startswith("volume ")}
+        removed = [
+            (last.until, other)
+            for other, (*dummy, last) in self.timeline.versions.items()
+            if last.until != NEVER
+            and own[0].time - last.until_time <= _UNDO_PERIOD
+            and volumes.intersection(mounts_by_target(last).values())
+            and self.runs(other)
+        ]
+        return max(removed, default=(0, ""))[1]
 
     def _state_of(self, name: str, run: GoodRun) -> EarlierState:
         """Describe the end of a good run, with the deployments that may have ended it."""
@@ -97,19 +115,32 @@ class StateFinder:
         for deployment in self._deployments(events):
             is_own = any(event.index == version.until for event in deployment.events)
             is_recent = run.until_time - deployment.end <= _BURST_GAP
-            takes_needed = any(event.action == "remove" and event.name in needed for event in deployment.events)
+            taken = needed.intersection(event.name for event in deployment.events if event.action == "remove")
+            prevents_return = deployment.index > run.until and not all(map(self.timeline.current, taken))
             is_during_run = run.since < deployment.index <= run.until
-            if is_own or (has_exited and is_during_run and (is_recent or takes_needed)):
+            if is_own or prevents_return or (has_exited and is_during_run and (is_recent or taken)):
                 causes.append(deployment)
         index = max(version.index, min(version.until, run.until, *(cause.index for cause in causes)) - 1)
         touched = {event.name for cause in causes for event in cause.events if event.name != name}
         others = sorted(other for other in touched if self._worked_at(other, index))
         differences = self._differences([name, *others], index)
-        labels = label_differences(self.timeline, version, self._before_label_changes(run, index))
+        labels = self._label_differences(run, others, index)
         time = min([run.until_time, *(int(cause.start) for cause in causes if differences)])
         objects = self._selectors(differences, index, always=name) if differences else []
         at = self._point(index) if self._is_in_reach(differences, index) else ""
-        return EarlierState(moment_text(time), at, objects, [*differences, *labels])
+        # What else has changed in its stack since may matter, but is no reason to undo it.
+        changed = [*differences, *labels] or self._differences(sorted(related), index)
+        return EarlierState(moment_text(time), at, objects, changed)
+
+    def _label_differences(self, run: GoodRun, others: t.Iterable[str], index: int) -> list[StateDifference]:
+        """Return the changed node labels of a run's service, and of the others that return with it to an index."""
+        runs = [run]
+        for other in others:
+            runs += [earlier for earlier in self.runs(other) if earlier.since <= index][-1:]
+        found = []
+        for each in runs:
+            found += label_differences(self.timeline, each.version, self._before_label_changes(each, index))
+        return list(dict.fromkeys(found))
 
     def _before_label_changes(self, run: GoodRun, index: int) -> int:
         """Move an index back over the changes of nodes that came just before the end of a run. Swarm then stops the task."""

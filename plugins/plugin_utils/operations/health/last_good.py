@@ -105,12 +105,13 @@ def _with_state(
         steps.append(say.text(t"{'Then' if steps else 'To'} return to {goal}: {command}"))
     if not steps:
         return dataclasses.replace(finding, what=what)
-    remedy = say.text(t"{say.join('. ', steps)}. If the change was intended: {finding.acceptance or finding.remedy}")
+    lead = "If the change was intended:" if finding.acceptance else "Or keep the change."
+    remedy = say.text(t"{say.join('. ', steps)}. {lead} {finding.acceptance or finding.remedy}")
     return dataclasses.replace(finding, what=what, remedy=remedy)
 
 
 def _label_steps(state: EarlierState) -> list[str]:
-    """Return the step that gives nodes their labels back. bring_back does not change nodes."""
+    """Return the step that gives nodes their labels back. bring_back restores only those that let a node qualify again."""
     commands = []
     for difference in state.differences:
         if difference.kind == "node" and difference.before != str(Hidden(b"")):

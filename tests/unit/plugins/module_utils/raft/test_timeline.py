@@ -322,3 +322,38 @@ def test_a_good_release_just_before_the_listing_stays(log: WrittenLog) -> None:
     log.deploy("shop_db", "failed", image="app:2")
     finder = log.read()
     assert finder.before_changes(finder.log.events[-1:], has_start=True).objects == ["service/shop_db"]
+
+
+def test_a_needed_service_that_was_removed_after_the_crash_returns_with_its_label(log: WrittenLog) -> None:
+    running(log, "shop_db", constraint="node.labels.tier == db", volume="rows")
+    running(log, "shop_web", env=["HOST=db"])
+    log.label()
+    log.start("shop_db", "pending")
+    crash(log, "shop_web", 20, 1)
+    log.wait(5)
+    log.remove("services", "shop_db")
+    log.deploy("shop_store", "failed", volume="rows")
+    for name, objects in (("shop_web", ["stack/shop"]), ("shop_store", ["service/shop_db"])):
+        state = log.read().last_good(name)
+        assert (changes(state), state.objects) == ([("shop_db", "removed"), ("m1", "label tier", "db")], objects)
+
+
+def test_another_change_of_the_stack_after_the_crash_is_named_and_not_undone(log: WrittenLog) -> None:
+    running(log, "shop_cron", "shop_web", "other")
+    crash(log, "shop_web", 0, 1)
+    log.end("shop_web")
+    running(log, "shop_cron", "other", image="app:2")
+    state = log.read().last_good("shop_web")
+    assert (changes(state), state.objects) == ([("shop_cron", *IMAGE[1:])], [])
+
+
+@pytest.mark.parametrize(("volume", "pause", "is_removed"), [("new", 0, True), ("rows", 48, True), ("rows", 0, False)])
+def test_a_new_service_that_replaces_none_has_no_good_state(
+    log: WrittenLog, volume: str, pause: int, is_removed: bool
+) -> None:
+    running(log, "shop_db", volume="rows")
+    if is_removed:
+        log.remove("services", "shop_db")
+    log.wait(pause * HOUR)
+    log.deploy("shop_store", "failed", volume=volume)
+    assert log.read().last_good("shop_store") is None

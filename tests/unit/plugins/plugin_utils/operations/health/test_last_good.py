@@ -53,7 +53,7 @@ def test_the_return_is_the_first_command_for_the_service() -> None:
     assert first.what.endswith(
         "Its last good state ended at 2026-01-30T12:00:00Z. Changed since: image (app:1 -> app:2)"
     )
-    assert first.remedy.startswith(f"To return to that state: {BRING_BACK}17. If the change was intended: Read")
+    assert first.remedy.startswith(f"To return to that state: {BRING_BACK}17. Or keep the change. Read")
     assert [other.remedy for other in rest] == ["Fix service_below_replicas first"] * 2
 
 

@@ -69,6 +69,11 @@ storage:
       type: list
       elements: dict
       version_added: 2.0.0
+    standalone_mounts:
+      description: The writable mounts of running standalone containers, with C(container), C(started), C(kind) and C(source).
+      type: list
+      elements: dict
+      version_added: 2.0.0
     undecided:
       description: The volumes and paths on which a restore has found other content than their copy. Parked services wait for a choice.
       type: list

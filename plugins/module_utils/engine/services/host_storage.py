@@ -43,6 +43,16 @@ class TaskMount:
 
 
 @dataclasses.dataclass(frozen=True)
+class StandaloneMount:
+    """A volume or a path to which a running container without a task can write."""
+
+    container: str  #: name
+    started: int  #: seconds since 1970
+    kind: str  #: `volume` or `bind`
+    source: str
+
+
+@dataclasses.dataclass(frozen=True)
 class DataCopy:
     """A volume or the source of a bind mount on one host. Times are in seconds since 1970, and 0 if they are unknown."""
 
@@ -88,6 +98,7 @@ class HostStorage:
     undecided: t.Sequence[str] = ()  #: the volumes and paths on which a restore has found other content than their copy
     #: The mounts of its task containers, for the targets at which a service had data that no container uses now.
     changed_mounts: t.Sequence[TaskMount] = ()
+    standalone_mounts: t.Sequence[StandaloneMount] = ()
 
     @classmethod
     def from_facts(cls, facts: Json) -> HostStorage:
@@ -95,7 +106,9 @@ class HostStorage:
             tasks = [TaskContainer(**task) for task in facts["tasks"]]
             copies = [DataCopy(**copy) for copy in facts.get("copies") or ()]
             mounts = [TaskMount(**mount) for mount in facts.get("changed_mounts") or ()]
-            return cls(**{**facts, "tasks": tasks, "copies": copies, "changed_mounts": mounts})
+            standalone = [StandaloneMount(**mount) for mount in facts.get("standalone_mounts") or ()]
+            parsed = {"tasks": tasks, "copies": copies, "changed_mounts": mounts, "standalone_mounts": standalone}
+            return cls(**{**facts, **parsed})
         except (KeyError, TypeError) as error:
             remedy = "Pass the value 'storage' that swarm_storage_info returns for each host"
             raise Refused("read host_storage", f"an entry has the wrong form ({error})", remedy) from error

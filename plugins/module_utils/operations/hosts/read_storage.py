@@ -11,18 +11,19 @@ import typing as t
 from pathlib import Path
 
 from ...data.volumes.copy_ages import read_copies
-from ...data.volumes.locations import content_path, obstacle_of, service_of
+from ...data.volumes.locations import content_path, is_started, obstacle_of, service_of
 from ...data.volumes.restore_records import RestoreRecords
-from ...data.volumes.successors import changed_mounts, with_comparisons
+from ...data.volumes.successors import changed_mounts, source_of, with_comparisons
 from ...data.volumes.volume_guard import guarded_volumes
 from ...encoding import Json
 from ...engine.client import PATIENT, Engine
-from ...engine.services.host_storage import HostStorage, TaskContainer
-from ...errors import Unreachable, Unsettled
+from ...engine.services.host_storage import HostStorage, StandaloneMount, TaskContainer
+from ...errors import SwarmError, Unreachable, Unsettled
 from ...module import Host
 from ...moment import nanoseconds_of
 from ...parsing.json_documents import read_json
 from ...workloads.workload import shared_storage, volumes_of
+from .task_mounts import inspect_container
 
 _LABEL = "com.docker.swarm."
 
@@ -74,9 +75,24 @@ def storage_of(engine: Engine, root: Path, paths: t.Iterable[str] = ()) -> HostS
         containers=engine.plain_containers(),
         copies=with_comparisons(copies, containers, mounts, contents),
         changed_mounts=mounts,
+        standalone_mounts=list(_standalone_mounts(engine, containers)),
         guarded=guarded_volumes(root),
         undecided=records.undecided_sources,
     )
+
+
+def _standalone_mounts(engine: Engine, containers: t.Iterable[Json]) -> t.Iterator[StandaloneMount]:
+    for container in containers:
+        mounts = [
+            mount for mount in container.get("Mounts") or () if mount.get("RW") and mount["Type"] in ("volume", "bind")
+        ]
+        if not mounts or service_of(container) or not is_started(container):
+            continue
+        started = container["Created"]
+        with contextlib.suppress(SwarmError):  # it has just ended, or hangs
+            started = nanoseconds_of(inspect_container(engine, container)["State"]["StartedAt"]) // 10**9
+        for mount in mounts:
+            yield StandaloneMount(container["Names"][0].lstrip("/"), started, mount["Type"], source_of(mount))
 
 
 def task_containers(engine: Engine) -> list[TaskContainer]:

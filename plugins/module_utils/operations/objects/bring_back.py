@@ -32,7 +32,7 @@ from ...engine.services.creation import (
     with_ids,
 )
 from ...engine.services.host_storage import HostStorage
-from ...engine.services.placement import SchedulerNode, may_run, qualifies
+from ...engine.services.placement import SchedulerNode, is_active, may_run, qualifies
 from ...engine.services.storage import LocalData, Policy, local_data, mounts_of
 from ...errors import Refused, UpdateFailed
 from ...module import Host
@@ -62,7 +62,7 @@ from ...workloads.workload import volumes_of
 from ..workloads.placer import is_paused_for_placing, occupied_slots, resume_nodes, resumed
 from .former_swarm import FormerSwarm, Objects, look_up_here, open_former_swarm, read_objects
 from .recreate import ObjectChange, Recreation, stop_services
-from .rivals import ReturningService, image_of, is_same_image, stopped
+from .rivals import ReturningService, WrittenData, image_of, is_same_image, stopped
 from .selection import PREDEFINED, ObjectSelection, choose, key_of, named, needed_by, resolve_selectors, still_missing
 
 _DATA_REMEDY = say.text(
@@ -519,6 +519,7 @@ class BringBack:
         for former_id, spec in self._returning_specs(changes).items():
             name = spec["Name"]
             service = self._returning(self.known[former_id], spec)
+            self._refuse_standalone_writers(self.known[former_id], service)
             for other in self.live["services"]:
                 if name_of(other) == name:
                     continue
@@ -532,6 +533,32 @@ class BringBack:
         for change in changes:
             if change.now and change.entry.name in self.rivals:
                 self.rivals[change.entry.name].returns = change.replaces_tasks = True
+
+    def _refuse_standalone_writers(self, past: PastObject, service: ReturningService) -> None:
+        """Refuse to start a service on data to which a container writes that has not run beside it."""
+        known = self._last_known(past)
+        for host in self.swarm.hosts.values():
+            for mount in host.standalone_mounts:
+                if known and mount.started < moment(known):
+                    continue
+                for found in service.data_under(mount, host.node_id):
+                    if self._works_on(past, service, found, host.node_id):
+                        continue
+                    node = say.node(host.hostname)
+                    cause = say.text(
+                        "container {} on {} writes to {} of service {}", mount.container, node, found.data, past.name
+                    )
+                    stop = say.ad_hoc(node, say.command("docker stop {}", mount.container))
+                    remedy = say.text("Nothing was changed. Stop the container, and then run again: {}", stop)
+                    raise Refused(self.attempted, cause, remedy)
+
+    def _works_on(self, past: PastObject, service: ReturningService, written: WrittenData, node_id: str) -> bool:
+        """Whether the live service already works on some data, as a node sees it."""
+        now = self.by_name.get(key_of(past))
+        if not now or self._activity(now) is not Activity.RUNNING:
+            return False
+        is_there = any(task.node_id == node_id and is_active(task) for task in self.live_tasks[id_of(now)])
+        return (is_there or written.is_shared) and written in service.common_data(past.name, mounts_of(now["Spec"]))
 
     def _rival(self, name: str) -> Rival:
         return self.rivals.setdefault(name, Rival(name))

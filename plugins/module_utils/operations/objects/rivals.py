@@ -14,6 +14,7 @@ from ...encoding import Json
 from ...engine.model import Task
 from ...engine.services.activity import Activity, activity_of
 from ...engine.services.creation import contested_ports
+from ...engine.services.host_storage import StandaloneMount
 from ...engine.services.placement import SchedulerNode, constraints_of, is_active, qualifies, reserved_ports
 from ...engine.services.storage import (
     TEMPLATE,
@@ -147,6 +148,12 @@ class ReturningService:
             found.data for found in self.common_data(spec["Name"], mounts_of(spec)) if may_meet or found.is_shared
         ]
         return sorted(set(common) - self._shared_before(spec["Name"]))
+
+    def data_under(self, mount: StandaloneMount, node_id: str) -> list[WrittenData]:
+        """Return the data that its tasks would share with a standalone container on a node."""
+        common = self.common_data(mount.container, [{"Type": mount.kind, "Source": mount.source}])
+        may_meet = node_id in self._nodes_for(self.spec)
+        return [found for found in common if self._wants_tasks() and (may_meet or found.is_shared)]
 
     def contested_ports(self, other: Json, tasks: t.Sequence[Task]) -> set[tuple[int, str]]:
         """Return its published ports that a live service has. One in host mode counts if it is taken on all possible nodes."""

@@ -34,3 +34,16 @@ def test_it_waits_for_an_unwanted_task_and_lists_only_started_replicas(run_modul
     api.answers["/containers/json?all=true"] = in_turn([200, [container("running")]], [200, later])
     tasks = run_module(swarm_storage_info.main, wanted_tasks={"id-db": ["new"]})["storage"]["tasks"]
     assert tasks == [{"service": "id-db", "slot": 2, "task": "old", "node": "id-w1", "created": 7, "running": False}]
+
+
+@pytest.mark.parametrize(
+    ("inspected", "started"), [([200, {"State": {"StartedAt": "1970-01-01T00:01:00.5Z"}}], 60), ([404, {}], 7)]
+)
+def test_the_writable_mounts_of_running_standalone_containers(run_module, api, inspected, started):
+    mounts = [{"Type": "volume", "Name": name, "RW": name == "rows"} for name in ("rows", "read-only")]
+    own = {"Id": "c1", "Names": ["/stopgap"], "State": "running", "Created": 7, "Labels": {}, "Mounts": mounts}
+    others = [{**own, "State": "exited"}, {**own, **container("running")}]
+    api.answers.update({"/containers/json?all=true": [200, [own, *others]], "/containers/c1/json": inspected})
+    assert run_module(swarm_storage_info.main)["storage"]["standalone_mounts"] == [
+        {"container": "stopgap", "started": started, "kind": "volume", "source": "rows"}
+    ]

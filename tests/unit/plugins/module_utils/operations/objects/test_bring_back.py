@@ -673,3 +673,39 @@ def test_a_refusal_names_the_point_for_a_restore_only_if_the_data_is_gone(bring_
     scheduler.swarm.nodes["id-w2"]["Spec"]["Availability"] = "pause"
     refused = bring_back(objects=["service/db"], volumes={"id-m1": [], "id-w1": [], "id-w2": volumes})
     assert refused["error_details"] == {"lacks_data": index}
+
+
+def standalone(host="w2", **changed):
+    mount = {"container": "stopgap", "started": LATER // 10**9, "kind": "volume", "source": "data", **changed}
+    return [{"hostname": host, "node_id": f"id-{host}", "tasks": [], "standalone_mounts": [mount]}]
+
+
+@pytest.mark.parametrize("check", [True, False])
+@pytest.mark.parametrize("at", [None, "50"])
+def test_a_standalone_container_on_the_data_has_to_stop_first(go_back, store, api, at, check):
+    store.add_service(api_service("db", container=VOLUME), "w2", removed=0 if at else 9)
+    refused = go_back(at=at, check=check, host_storage=standalone())
+    assert "container stopgap on w2 writes to volume data of service db" in refused["msg"]
+    assert "docker stop stopgap" in refused["msg"] and not api.asked("POST")
+
+
+@pytest.mark.parametrize(
+    ("storage", "now", "is_refused"),
+    [
+        (standalone(started=1), None, False),
+        (standalone(source="data2"), None, False),
+        (standalone("w1"), None, False),
+        (standalone(), "data", False),
+        (standalone(), "failing", True),
+        (standalone(), "data2", True),
+    ],
+)
+def test_a_container_that_ran_beside_the_service_may_stay(go_back, store, scheduler, storage, now, is_refused):
+    store.add_service(api_service("db", "node.hostname==w2", container=VOLUME), "w2", removed=0)
+    if now == "failing":
+        scheduler.failing["db"] = "exit 1"
+        scheduler.add(api_service("db", "node.hostname==w2", container=VOLUME))
+    elif now:
+        scheduler.add(api_service("db", container=mounted(now)), "w2")
+    result = go_back(check=True, host_storage=storage)
+    assert (bool(result.get("failed")), "docker stop" in result.get("msg", "")) == (is_refused, is_refused)

@@ -259,7 +259,6 @@ newer_data:
     image: {description: The other image., type: str}
     former_image: {description: The image to which the service returns., type: str}
     since: {description: A time up to which no other image has used the data., type: str}
-    is_working: {description: Whether the service works now., type: bool}
 labels:
   description: The node labels that are put back.
   returned: success

@@ -121,13 +121,16 @@ def test_a_volume_that_was_created_anew_and_has_no_backup_needs_consent(user):
     assert is_back(user)
 
 
-@pytest.mark.parametrize(("is_working", "content"), [(True, "orders"), (False, "converted")])
-def test_the_first_way_past_a_newer_image_depends_on_whether_that_works(user, is_working, content):
+@pytest.mark.parametrize(
+    ("words", "content"),
+    [("An older program can damage data", "converted"), ("To set the present data aside", "orders")],
+)
+def test_the_first_way_past_a_newer_image_keeps_the_data_and_the_second_takes_the_backup(user, words, content):
     data(user)["db"] = "converted"
-    with newer_image(is_working=is_working):
+    with newer_image():
         refused = user.run("bring_back", **DB)
         assert "swarm_data_take_backup=volume/db" in refused.output and "allow_older_image=true" in refused.output
-        user.add_options(refused, refused.after("An older program can damage data"))
+        user.add_options(refused, refused.after(words))
     assert is_back(user) and data(user)["db"] == content and "converted" in data(user).values()
 
 

@@ -70,7 +70,6 @@ class NewerData:
     image: str
     former_image: str
     since: str  #: up to this time, no other image has used it
-    is_working: bool = False  #: whether the service works with the other image now
 
 
 @dataclasses.dataclass

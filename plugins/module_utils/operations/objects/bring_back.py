@@ -585,8 +585,7 @@ class BringBack:
         for data, task in service.later_use(self.here.tasks, moment(known) if known else 0).items():
             if data not in in_use and data.source not in self.params["restored"]:
                 since = moment_text(task.created // 10**9 - 1)
-                is_working = activity is Activity.RUNNING
-                yield NewerData(past.name, data.kind, data.source, task.image, image, since, is_working)
+                yield NewerData(past.name, data.kind, data.source, task.image, image, since)
 
     def _activity(self, service: Json) -> Activity:
         return activity_of(service["Spec"], self.live_tasks[id_of(service)])

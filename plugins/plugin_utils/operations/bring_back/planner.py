@@ -234,9 +234,8 @@ def _image_refusal(play: Play, found: BringBackResult, decided: RecreationPlan) 
         copies = [copy for data in backed_up for copy in copies_before(chosen.point, data)]
         names = list(dict.fromkeys(LocalData(copy.kind, copy.source).selector for copy in copies))
         backup = _again(play, {"swarm_data_take_backup": names})
-        way = say.text(t"To set the present data aside, and take that of recovery point {chosen.point.id}, {backup}")
-        # An image that has only crashed has hardly converted anything, and the backup lacks the latest writes.
-        ways.insert(0 if any(data.is_working for data in newer) else 1, way)
+        way = f"To set the present data aside, and take that of recovery point {chosen.point.id}, which lacks all later writes, "
+        ways.append(way + backup)
     elif not decided.at and _has_repository(play):
         ways.append("To take the data of an earlier recovery point instead, give its ID as bring_back_at.")
     else:

@@ -397,6 +397,22 @@ def a_replayed_service_is_started(user):
     paste(user, (yield), ARCHIVE=str(archive))
 
 
+@cures("data_restore_unfinished", OVERRIDES, "Unless that run is still going on")
+@cures("data_restore_unfinished", OVERRIDES, "ansible-playbook quorate.swarm.bring_back")
+def an_interrupted_return_is_finished(user):
+    """The real swarm_bring_back removes the label with its last step."""
+    with_database(user)
+
+    def label(call, facts):
+        if "service/db" not in user.world.swarms[RED].get("brought_back", ()):
+            for service in (facts.get("workloads") or {}).get("services", ()):
+                record = {"version": 1, "objects": ["service/db"], "at": "40"}
+                service["Spec"]["Labels"] = {"quorate.swarm.returning": json.dumps(record)}
+
+    change_facts(label)
+    paste(user, (yield))
+
+
 def interrupt_a_move(user):
     backed_up(user)
     interrupt(user, "move_data", {"move_data": "service/db", "move_data_target": "m2"}, "db")
@@ -417,7 +433,7 @@ def the_data_of_an_abandoned_move_is_restored(user):
 
 
 no_remedy("the problem of a finding", MOVES, "move_data has moved its data")
-no_remedy("the problem of a finding", OVERRIDES, "restore_data has stopped the service")
+no_remedy("the problem of a finding", OVERRIDES, "restore_data has stopped the service", "bring_back has stopped the service")
 no_remedy("a note on the status page", "plugin_utils/operations/report/planner.py", "There is no secondary repository")
 FOLLOWED.add("data_copy_kept")  # it lasts as long as the copy
 cured_in(

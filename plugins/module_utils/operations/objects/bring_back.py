@@ -56,6 +56,7 @@ from ...workloads.overrides.placing_label import recorded_slots
 from ...workloads.overrides.record_label import UNREADABLE
 from ...workloads.overrides.registry import TASK_COUNT_OVERRIDES, original_spec, unreadable_labels
 from ...workloads.overrides.restoring_label import restored_point
+from ...workloads.overrides.returning_label import RETURNING
 from ...workloads.overrides.unstarted_label import UNSTARTED, is_unstarted
 from ...workloads.task_placement import SlotHistory, TargetSwarm, TaskPlacement, plan_placement
 from ...workloads.workload import volumes_of
@@ -295,7 +296,7 @@ class BringBack:
                 change.entry.substitutions.append(f"the existing {what}, which is not the one that it had")
 
     def _plan_update(self, change: ObjectChange, past: PastObject) -> None:
-        now = original_spec(change.now["Spec"], keep=[UNSTARTED])  # starting it is a change
+        now = original_spec(change.now["Spec"], keep=[UNSTARTED, RETURNING])  # starting it is a change
         # Another count of docker service update --force would restart the tasks.
         template = {**change.body["TaskTemplate"], "ForceUpdate": now["TaskTemplate"].get("ForceUpdate", 0)}
         change.body = {**change.body, "TaskTemplate": template}

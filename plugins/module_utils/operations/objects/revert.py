@@ -26,6 +26,7 @@ from ...raft.reached_point import LogPoint
 from ...raft.workloads import api_service
 from ...results.bring_back import PointPart, RestoredLabel, SelectionPart, SuccessPart, SurveyPart, SwarmObject
 from ...workloads.node_rules import changed_spec
+from ...workloads.overrides.returning_label import with_returning
 from ...workloads.task_placement import SlotHistory
 from ..workloads.placer import occupied_slots
 from .bring_back import BringBack
@@ -82,6 +83,14 @@ class Revert(BringBack):
         if not self.host.check:
             self._stop(self._users())
         return SuccessPart(bool(self._users()))
+
+    def _stopped_spec(self, name: str) -> Json:
+        """Label a service that a later step has to start again, so that health reports an interrupted run."""
+        spec = super()._stopped_spec(name)
+        returning = {past.name for past in self._services() if self.activities.get(past.id) is not Activity.FINISHED}
+        if self.params["step"] != "stop" or name not in returning:
+            return spec
+        return with_returning(spec, self.words, "" if self.params["archive"] else str(self.point.index))
 
     def _users(self) -> dict[str, str]:
         """Return the ID of each service that stops before data is restored, by name."""

@@ -20,6 +20,7 @@ from .parking_label import PARKED, without_parking
 from .placing_label import PLACING, without_placing
 from .record_label import labels_of
 from .restoring_label import RESTORING, without_restoring
+from .returning_label import RETURNING, without_returning
 from .scaled_label import SCALED, scaled_back
 from .unstarted_label import UNSTARTED, without_unstarted
 
@@ -32,9 +33,10 @@ OVERRIDES: dict[str, t.Callable[[Json], dict[str, t.Any]]] = {
     DRAINING: without_draining,
     SCALED: scaled_back,
     UNSTARTED: without_unstarted,
+    RETURNING: without_returning,
 }
 #: These decide how many tasks a service has. An operation that puts the present tasks back, slot for slot, keeps them.
-TASK_COUNT_OVERRIDES = (SCALED, UNSTARTED)
+TASK_COUNT_OVERRIDES = (SCALED, UNSTARTED, RETURNING)
 
 
 def overrides_of(spec: Json) -> list[str]:

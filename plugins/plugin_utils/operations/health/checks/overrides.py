@@ -20,6 +20,7 @@ from .....module_utils.workloads.overrides.placing_label import PLACING
 from .....module_utils.workloads.overrides.record_label import UNREADABLE, unreadable_remedy
 from .....module_utils.workloads.overrides.registry import overrides_of, unreadable_labels
 from .....module_utils.workloads.overrides.restoring_label import RESTORING, restored_point
+from .....module_utils.workloads.overrides.returning_label import RETURNING, recorded_return
 from .....module_utils.workloads.overrides.scaled_label import SCALED, scaled_back
 from .....module_utils.workloads.overrides.spec_edits import exclusions
 from .....module_utils.workloads.overrides.unstarted_label import UNSTARTED
@@ -36,6 +37,7 @@ _OWN_IDS = {
     HOLD: ("hold_left", "warning"),
     PARKED: ("service_parked", "warning"),
     RESTORING: ("data_restore_unfinished", "error"),
+    RETURNING: ("data_restore_unfinished", "error"),
 }
 #: The remedy for a label is wrong while the service has one of these too, so only that one is reported.
 _WAITS_FOR = {
@@ -43,6 +45,7 @@ _WAITS_FOR = {
     DRAINING: {PARKED, PLACING},
     SCALED: {PARKED, PLACING},
     UNSTARTED: {PARKED, PLACING, RESTORING},
+    RETURNING: {RESTORING},
 }
 
 
@@ -123,6 +126,13 @@ def _describe_restore(spec: Json) -> tuple[str, str]:
     return what, say.text(t"Unless it is still running, run it again: {again}. {cancel}: {CANCEL}")
 
 
+def _describe_return(spec: Json) -> tuple[str, str]:
+    what = "bring_back has stopped the service and has not finished, so its data may be half restored"
+    objects, at = recorded_return(spec)
+    again = say.playbook("bring_back", {"bring_back": objects, "bring_back_at": at}) if at else "the same command, with the same backup"
+    return what, say.text(t"Unless that run is still going on, repeat it: {again}")
+
+
 def _describe_drain(spec: Json) -> tuple[str, str]:
     added = exclusions(drained_nodes(spec))
     options = []
@@ -160,4 +170,5 @@ _ADVICE: dict[str, t.Callable[[Json], tuple[str, str]]] = {
     DRAINING: _describe_drain,
     SCALED: _describe_scaling,
     UNSTARTED: _unstarted,
+    RETURNING: _describe_return,
 }

@@ -709,3 +709,13 @@ def test_a_container_that_ran_beside_the_service_may_stay(go_back, store, schedu
         scheduler.add(api_service("db", container=mounted(now)), "w2")
     result = go_back(check=True, host_storage=storage)
     assert (bool(result.get("failed")), "docker stop" in result.get("msg", "")) == (is_refused, is_refused)
+
+
+def test_a_service_that_stops_for_a_restore_has_a_label_until_it_has_returned(go_back, store, scheduler):
+    store.add_service(api_service("db", container=VOLUME), "w2", removed=0)
+    db, twin = (scheduler.add(api_service(name, container=VOLUME), "w2") for name in ("db", "twin"))
+    go_back(restored=["data"], stop=["twin"], step="stop")
+    record = json.loads(db["Spec"]["Labels"]["quorate.swarm.returning"])
+    assert record == {"version": 1, "objects": ["service/db"], "at": "50"} and not twin["Spec"].get("Labels")
+    go_back(restored=["data"], stop=["twin"])
+    assert scheduler.nodes_of(db) == ["w2"] and not db["Spec"]["Labels"]

@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.
     without_readable,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.restoring_label import with_restoring
+from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.returning_label import with_returning
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.scaled_label import scaled_up
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.unstarted_label import with_unstarted
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.replaced_constraints import (
@@ -130,6 +131,10 @@ def restore(draw, spec):
     return with_restoring(spec, "P", some(draw, NODES) if "Global" in spec["Mode"] else ())
 
 
+def go_back(draw, spec):
+    return with_returning(spec, ["service/db"], "50")
+
+
 def scale(draw, spec):
     return scaled_up(spec, draw.randint(1, 2))
 
@@ -144,7 +149,7 @@ def test_any_stack_of_changes_gives_back_the_users_spec():
         draw = random.Random(seed)
         spec = users_spec(draw)
         expected = copy.deepcopy(spec)
-        changes = [park, hold, drain, restore, *([replay] if "Global" in spec["Mode"] else [place, scale])]
+        changes = [park, hold, drain, restore, go_back, *([replay] if "Global" in spec["Mode"] else [place, scale])]
         changed = spec
         for change in draw.choices(changes, k=draw.randint(1, 8)):
             if change in (drain, scale) and "quorate.swarm.placing" in changed["Labels"]:
@@ -157,7 +162,7 @@ def test_any_stack_of_changes_gives_back_the_users_spec():
     assert seen >= set(OVERRIDES)
 
 
-WRITERS = {"hold": hold, "placing": place, "leaves": drain, "restoring": restore, "scaled": scale, "held": replay}
+WRITERS = {"hold": hold, "placing": place, "leaves": drain, "restoring": restore, "scaled": scale, "held": replay, "returning": go_back}
 WRONG_TYPES = '{"version":1,"node":1,"since":1,"point":1,"nodes":1,"replicas":"","placement":1,"slots":1}'
 OTHER_VERSION = json.dumps(
     {"version": 2, "node": A, "since": SINCE, "point": "P", "nodes": [], "slots": [], "blocked": True, "platforms": []}

@@ -28,7 +28,7 @@ def findings(spec, **storage):
 
 def changed(name):
     """A spec with the label of this name, as release 1.0.0 wrote it."""
-    if name in ("hold", "parked", "restoring"):
+    if name in ("hold", "parked", "restoring", "returning"):
         value = (FIXTURES / f"{name}-label-1.json").read_text()
         return api_service("web", labels={f"quorate.swarm.{name}": value})["Spec"]
     file = "held-replicated" if name == "held" else name
@@ -43,6 +43,7 @@ EXPECTED = {
         "-e restore_data=service/web -e swarm_recovery_point=20261226T020844Z. "
         "Or cancel it: ansible-playbook quorate.swarm.restore_data -e restore_data_cancel=true",
     ),
+    "returning": ("data_restore_unfinished", "quorate.swarm.bring_back -e bring_back=stack/shop -e bring_back_at=50"),
     "placing": ("temporary_change_left", "-e bring_nodes_back_send_back=web"),
     "leaves": ("temporary_change_left", "'node.id!=p1w8e7r2t6y3u5i4o0a9s8d7f' --label-rm quorate.swarm.leaves web"),
     "scaled": ("temporary_change_left", "docker service update --replicas 2 --label-rm quorate.swarm.scaled web"),

@@ -433,7 +433,9 @@ def the_data_of_an_abandoned_move_is_restored(user):
 
 
 no_remedy("the problem of a finding", MOVES, "move_data has moved its data")
-no_remedy("the problem of a finding", OVERRIDES, "restore_data has stopped the service", "bring_back has stopped the service")
+no_remedy(
+    "the problem of a finding", OVERRIDES, "restore_data has stopped the service", "bring_back has stopped the service"
+)
 no_remedy("a note on the status page", "plugin_utils/operations/report/planner.py", "There is no secondary repository")
 FOLLOWED.add("data_copy_kept")  # it lasts as long as the copy
 cured_in(

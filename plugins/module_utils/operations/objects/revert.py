@@ -13,10 +13,11 @@ import typing as t
 
 from ... import say
 from ...encoding import Json
+from ...engine.model import Node
 from ...engine.services.activity import Activity
 from ...engine.services.creation import id_of, name_of
 from ...engine.services.placement import SchedulerNode, constraints_of, is_active, label_of, qualifies
-from ...engine.services.storage import bind_paths, local_data, mounts_of, rendered
+from ...engine.services.storage import LocalData, bind_paths, local_data, mounts_of, rendered
 from ...errors import Refused
 from ...module import Host
 from ...moment import moment
@@ -25,6 +26,7 @@ from ...raft.protobuf import Region
 from ...raft.reached_point import LogPoint
 from ...raft.workloads import api_service
 from ...results.bring_back import PointPart, RestoredLabel, SelectionPart, SuccessPart, SurveyPart, SwarmObject
+from ...workloads.data_location import data_on
 from ...workloads.node_rules import changed_spec
 from ...workloads.overrides.returning_label import with_returning
 from ...workloads.task_placement import SlotHistory
@@ -206,12 +208,52 @@ class Revert(BringBack):
         """Whether Swarm has moved a task since the point, and its data is still on the node where it ran then."""
         if "Replicated" not in change.body["Mode"] or not self.point.time:
             return False
-        until = (moment(self.point.time) + 1) * 10**9
-        earlier = [task for task in self.source.tasks if task.service_name == past.name and task.created < until]
-        then = SlotHistory.of(earlier, past.id).nodes
+        then = self._slots_then(past).nodes
         now = occupied_slots(change.now["Spec"], self.live_tasks[id_of(change.now)])
         homes = self._plan_placement(dataclasses.replace(change, replaces_tasks=True)).slots
         return any(now.get(slot, home) != home == then.get(slot) for slot, home in homes.items())
+
+    def _slots_then(self, past: PastObject) -> SlotHistory:
+        until = (moment(self.point.time) + 1) * 10**9 if self.point.time else 0
+        earlier = [task for task in self.source.tasks if task.service_name == past.name and task.created < until]
+        return SlotHistory.of(earlier, past.id)
+
+    def _displaced(self, change: ObjectChange) -> t.Iterator[tuple[int, Node, tuple[LocalData, ...]]]:
+        """Yield each slot that a later service of the same name has started away from its data, with that node and the data.
+
+        A copy that a move or a restore has chosen since the point stays in use.
+        """
+        past = self.known[change.former_id]
+        last = super()._slot_history(change)
+        for slot, former_id in self._slots_then(past).nodes.items() if "Replicated" in change.body["Mode"] else ():
+            home, later = self.successors.of(former_id), self.successors.of(last.nodes.get(slot, ""))
+            is_own = any(run.node_id == last.nodes[slot] for run in last.history.get(slot, ()))
+            if not home or not later or home.id == later.id or is_own or home.id not in self.swarm.hosts:
+                continue
+            data = data_on({"ID": past.id, "Spec": change.body}, slot, home.id, home.hostname, self.swarm.policy)
+            there = self.swarm.hosts.get(later.id)
+            copies = [there.copy_of(part) for part in data] if there else []
+            is_moved = any(found and found.chosen > moment(self.point.time) for found in copies)
+            if self.swarm.hosts[home.id].has(data) and not is_moved:
+                yield slot, later, data
+
+    def _slot_history(self, change: ObjectChange) -> SlotHistory:
+        last = super()._slot_history(change)
+        then = self._slots_then(self.known[change.former_id])
+        nodes = {slot: then.nodes[slot] for slot, *dummy in self._displaced(change)}
+        return dataclasses.replace(last, nodes={**last.nodes, **nodes})
+
+    def _plan_tasks(self, change: ObjectChange) -> None:
+        super()._plan_tasks(change)
+        service = {"ID": change.former_id, "Spec": change.body}
+        for dummy, node, data in () if change.entry.resumed else self._displaced(change):
+            there = [slot for slot, node_id in change.placement.slots.items() if node_id == node.id]
+            used = {
+                part for slot in there for part in data_on(service, slot, node.id, node.hostname, self.swarm.policy)
+            }
+            change.entry.left_data += [
+                say.text("{} on {}", part, say.node(node.hostname)) for part in data if part not in used
+            ]
 
     def _was_failing(self, former_id: str, name: str) -> bool:
         """Excuse no service: a point at which it did not work is the wrong one."""

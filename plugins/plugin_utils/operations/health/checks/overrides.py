@@ -129,7 +129,11 @@ def _describe_restore(spec: Json) -> tuple[str, str]:
 def _describe_return(spec: Json) -> tuple[str, str]:
     what = "bring_back has stopped the service and has not finished, so its data may be half restored"
     objects, at = recorded_return(spec)
-    again = say.playbook("bring_back", {"bring_back": objects, "bring_back_at": at}) if at else "the same command, with the same backup"
+    again = (
+        say.playbook("bring_back", {"bring_back": objects, "bring_back_at": at})
+        if at
+        else "the same command, with the same backup"
+    )
     return what, say.text(t"Unless that run is still going on, repeat it: {again}")
 
 

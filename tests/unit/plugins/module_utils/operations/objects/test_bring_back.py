@@ -719,3 +719,24 @@ def test_a_service_that_stops_for_a_restore_has_a_label_until_it_has_returned(go
     assert record == {"version": 1, "objects": ["service/db"], "at": "50"} and not twin["Spec"].get("Labels")
     go_back(restored=["data"], stop=["twin"])
     assert scheduler.nodes_of(db) == ["w2"] and not db["Spec"]["Labels"]
+
+
+@pytest.mark.parametrize(
+    ("chosen", "former", "node"), [(0, ["data"], "w2"), (LATER // 10**9, ["data"], "w1"), (0, [], "w1")]
+)
+def test_a_redeployed_task_returns_to_its_data_unless_that_was_moved(go_back, store, scheduler, chosen, former, node):
+    store.add_service(api_service("db", container=VOLUME), "w2", removed=0)
+    store.lookup.tasks.append(PastTask("id-redeployed", "db", 1, "id-w1", LATER, True, 0))
+    db = scheduler.add({**api_service("db", container=VOLUME), "ID": "id-redeployed"}, "w1")
+    younger = {"kind": "volume", "source": "data", "created": LATER // 10**9, "chosen": chosen}
+    storage = [{"hostname": "w1", "node_id": "id-w1", "tasks": [], "copies": [younger]}]
+    result = go_back(volumes={"id-m1": [], "id-w1": ["data"], "id-w2": former}, host_storage=storage)
+    assert scheduler.nodes_of(db) == [node]
+    assert [entry["left_data"] for entry in result["objects"]] == [["volume data on w1"]] * (node == "w2")
+
+
+def test_redeployed_tasks_that_swap_their_nodes_back_leave_no_data(go_back, store, scheduler):
+    store.add_service(api_service("db", container=VOLUME, replicas=2), "w1", "w2", removed=0)
+    store.lookup.tasks += [PastTask("id-new", "db", slot, f"id-w{3 - slot}", LATER, True, 0) for slot in (1, 2)]
+    (entry,) = go_back(check=True, volumes={"id-m1": [], "id-w1": ["data"], "id-w2": ["data"]})["objects"]
+    assert (entry["data"], entry["left_data"]) == ([f"task {n} on w{n} with volume data" for n in (1, 2)], [])

@@ -162,7 +162,15 @@ def test_any_stack_of_changes_gives_back_the_users_spec():
     assert seen >= set(OVERRIDES)
 
 
-WRITERS = {"hold": hold, "placing": place, "leaves": drain, "restoring": restore, "scaled": scale, "held": replay, "returning": go_back}
+WRITERS = {
+    "hold": hold,
+    "placing": place,
+    "leaves": drain,
+    "restoring": restore,
+    "scaled": scale,
+    "held": replay,
+    "returning": go_back,
+}
 WRONG_TYPES = '{"version":1,"node":1,"since":1,"point":1,"nodes":1,"replicas":"","placement":1,"slots":1}'
 OTHER_VERSION = json.dumps(
     {"version": 2, "node": A, "since": SINCE, "point": "P", "nodes": [], "slots": [], "blocked": True, "platforms": []}

@@ -139,7 +139,7 @@ def open_former_swarm(host: Host) -> t.Iterator[FormerSwarm]:
     require_programs()
     with create_drill_folder(host.state) as folder:
         if host.params["archive"]:
-            keys = parse_unlock_keys(host.params["unlock_keys"])
+            keys = _unlock_keys(host)
             archive = _NamedPath(host.params["archive"])
             archive.shown = host.params["archive_name"]
             with open_in_work_folder(archive, unlock_keys=keys, folder=folder) as found:
@@ -175,15 +175,20 @@ def _while_running(host: Host, read: t.Callable[[], Result]) -> Result:
     return wait_for(read, lambda dummy: True, attempted=attempted, timeout=10, tolerate=(BadArchive,))
 
 
-def _own_unlock_key(host: Host, state_dir: Path) -> bytes | None:
-    """Return the key that opens this manager's state directory, or a copy of it; None without autolock."""
+def _unlock_keys(host: Host) -> list[bytes]:
+    """Return the current unlock key of the swarm, if it has one, and the given ones."""
     texts = list(host.params["unlock_keys"] or ())
     current = host.engine.unlock_key()
     if current:
         host.hide(current)
         texts.insert(0, current)
+    return parse_unlock_keys(texts)
+
+
+def _own_unlock_key(host: Host, state_dir: Path) -> bytes | None:
+    """Return the key that opens this manager's state directory, or a copy of it; None without autolock."""
     node_key = parse_node_key((state_dir / NODE_KEY).read_bytes())
-    return fitting_key(node_key, parse_unlock_keys(texts), attempted=f"open {host.state.path}")
+    return fitting_key(node_key, _unlock_keys(host), attempted=f"open {host.state.path}")
 
 
 def read_objects(engine: Engine) -> Objects:

@@ -48,8 +48,24 @@ def test_an_error_calls_a_temporary_copy_by_the_name_of_the_archive(tmp_path, mo
     copy = tmp_path / "copy"
     copy.write_text("no archive")
     params = {"archive": str(copy), "archive_name": name, "unlock_keys": []}
-    host = SimpleNamespace(state=StateDir(tmp_path / "swarm"), params=params)
+    host = SimpleNamespace(state=StateDir(tmp_path / "swarm"), params=params, engine=SimpleNamespace(unlock_key=str))
     monkeypatch.setattr(former_swarm, "require_programs", lambda: None)
     with pytest.raises(BadArchive) as raised, former_swarm.open_former_swarm(host):
         pass
     assert raised.value.attempted == f"read the archive {name or copy}"
+
+
+def test_an_archive_is_opened_with_the_current_unlock_key_too(tmp_path, monkeypatch):
+    current, given, hidden = bytes(range(32)), bytes(32), []
+    params = {"archive": str(tmp_path / "copy"), "archive_name": None, "unlock_keys": [unlock_key_text(given)]}
+    engine = SimpleNamespace(unlock_key=lambda: unlock_key_text(current))
+    host = SimpleNamespace(state=StateDir(tmp_path / "swarm"), params=params, engine=engine, hide=hidden.append)
+
+    def open_archive(archive, *, unlock_keys, folder):
+        raise LookupError(*unlock_keys)
+
+    monkeypatch.setattr(former_swarm, "require_programs", lambda: None)
+    monkeypatch.setattr(former_swarm, "open_in_work_folder", open_archive)
+    with pytest.raises(LookupError) as raised, former_swarm.open_former_swarm(host):
+        pass
+    assert (raised.value.args, hidden) == ((current, given), [unlock_key_text(current)])

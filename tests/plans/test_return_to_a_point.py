@@ -191,3 +191,15 @@ def test_a_recreated_secret_that_a_service_still_lacks_is_no_success(user):
     with finding(detached=["db"]):
         half = user.run("bring_back", bring_back="secret/password", **CONFIRMED)
     assert half.failed and "-e bring_back=service/db -e bring_back_at=now" in half.output
+
+
+@pytest.mark.parametrize("facts", [{}, {"objects": []}])
+def test_a_named_recovery_point_whose_data_stays_leads_to_its_restore(user, facts):
+    user.world.swarms[RED]["applications"]["db"]["slots"] = [user.world.hosts["w1"]["node"]]
+    data(user)["db"] = "present"
+    with finding(**facts):
+        assert "restore_data" not in user.run("bring_back", **DB, **CONFIRMED).output
+        done = user.run("bring_back", **DB | {"bring_back_at": "latest"}, **CONFIRMED)
+    assert not done.failed and data(user)["db"] == "present"
+    assert not user.paste(done.after("The data stays as it is now")).failed
+    assert data(user)["db"] == "orders"

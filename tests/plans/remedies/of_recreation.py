@@ -187,3 +187,11 @@ def service_that_cannot_run(user, words):
     with changed_answers("swarm_bring_back", add_stuck_service):
         failed = user.run("replay", **options)
         assert failed.failed and not user.add_options(failed, failed.after(words)).failed
+
+
+tested_by(
+    "tests/plans/test_return_to_a_point.py::test_a_named_recovery_point_whose_data_stays_leads_to_its_restore",
+    BRING_BACK,
+    "quorate.swarm.restore_data",
+    "To roll it back too",
+)

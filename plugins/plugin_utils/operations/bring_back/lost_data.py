@@ -92,6 +92,9 @@ class DataSearch:
         own = [copy for copy in own if not mounted_as(copy).isdisjoint(self.survey.sources)]
         snapshots = {copy.snapshot for copy in own if self._is_needed(copy, succession, storage)}
         copies = [copy for copy in own if copy.snapshot in snapshots]
+        if plan.names_point:
+            plan.point = point.id
+            plan.kept_data = sorted({LocalData(copy.kind, copy.source).selector for copy in own if copy not in copies})
         if not copies:
             return
         part = dataclasses.replace(

@@ -250,7 +250,7 @@ def _nothing_to_do(play: Play, found: BringBackResult, lines: list[str]) -> Prev
         verdict = "Nothing was created."
     elif found.point_index:
         verdict = "All requested objects are as they were, so nothing was changed."
-    preview = Preview(lines=[*lines, detail(verdict)], verdict=[verdict])
+    preview = Preview(lines=[*lines, detail(verdict)], verdict=[verdict, *_kept_data_offer(play)])
     preview.failures = recreation.left_stopped_failures(found)
     _add_next_steps(play, found, preview)
     if found.lacking_tasks and not preview.failures and not _options(play).confirmed:  # else the check waits for them
@@ -376,7 +376,17 @@ def _verdict(play: Play, result: BringBackResult, prepared: BringBackResult) -> 
     for entry in result.objects:
         for data in entry.left_data if entry.created else ():
             remarks.append(say.text(t"  What {name_of(entry)} wrote to {data} stays there."))
-    return [say.join(" ", sentences), *remarks]
+    return [say.join(" ", sentences), *remarks, *_kept_data_offer(play)]
+
+
+def _kept_data_offer(play: Play) -> list[str]:
+    """Offer the data of a recovery point that the user has named, as far as this run leaves it alone."""
+    decided = play.required("plan", RecreationPlan)
+    if not decided.kept_data:
+        return []
+    command = say.playbook("restore_data", {"restore_data": decided.kept_data, "swarm_recovery_point": decided.point})
+    lead = "The other data" if decided.restored else "The data"
+    return [say.text(t"  {lead} stays as it is now. To roll it back too: {command}")]
 
 
 add_application_check(

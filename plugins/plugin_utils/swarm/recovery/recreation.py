@@ -37,6 +37,10 @@ class RecreationPlan(Plan):
     at: str = ""  #: the point in time in the log or the archive
     names_point: bool = False  #: whether that is a recovery point instead
     restored: list[str] = dataclasses.field(default_factory=list)  #: the mounts whose data a backup replaces
+    kept_data: list[str] = dataclasses.field(
+        default_factory=list
+    )  #: what a named recovery point has, and is not restored
+    point: str = ""  #: the ID of that point
 
 
 @dataclasses.dataclass(kw_only=True)

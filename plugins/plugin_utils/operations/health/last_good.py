@@ -33,6 +33,8 @@ _SICK = (
     "tasks_stuck",
     "update_paused",
 )
+#: These count ended tasks, which may be those of a deployment that has been undone.
+_OF_LAST_HOUR = ("task_out_of_memory", "tasks_keep_crashing")
 
 
 def questions(swarm: SwarmHealth) -> list[str]:
@@ -89,6 +91,8 @@ def _with_state(
     swarm: SwarmHealth, finding: Finding, state: EarlierState, archives: t.Sequence[Archive], *, is_alone: bool
 ) -> Finding:
     if not state.differences:
+        if finding.id in _OF_LAST_HOUR:
+            return finding
         what = say.text(t"{finding.what}. No deployment explains this: nothing has changed since it last ran")
         return dataclasses.replace(finding, what=what)
     if not state.has_run:

@@ -104,3 +104,8 @@ def test_the_way_back_to_left_data_replaces_that_to_a_later_state() -> None:
     first, second = explained(log, finding("data_left", "error", left_mount="/data"))
     assert f"{BRING_BACK}5." in first.remedy
     assert "bring_back" not in second.remedy
+
+
+def test_crashes_of_the_last_hour_may_be_those_of_an_undone_deployment() -> None:
+    log = {"last_good": {"db": {**STATE, "differences": [], "objects": []}}}
+    assert explained(log, finding("tasks_keep_crashing", "warning", object="db"))[-1].what == "x"

@@ -12,5 +12,5 @@ breaking_changes:
     removed services. Follow the printed command.
 bugfixes:
   - bring_back - never start a second writer on a volume or bind mount. The plan names the service that is in the way,
-    and ``bring_back_stop`` stops it.
+    and ``bring_back_stop`` stops it. For a standalone container, the refusal has the command that stops it.
   - bring_back - print one command for everything that is left out of a stack.

@@ -138,8 +138,9 @@ class DataNode:
             {"Type": "bind", "Source": str(source)} if isinstance(source, Path) else {"Type": "volume", "Name": source}
         )
         labels = {"com.docker.swarm.service.id": service} if service else {}
-        container = {"Names": [f"/{name}"], "State": "running", "Created": 0, "Labels": labels}
+        container = {"Id": name, "Names": [f"/{name}"], "State": "running", "Created": 0, "Labels": labels}
         self.containers.append({**container, "Mounts": [{**mount, "RW": True}]})
+        self.api.answers[f"/containers/{name}/json"] = [200, {"State": {"StartedAt": "1970-01-01T00:00:00Z"}}]
 
     def leftovers(self):
         """The workspaces that exist."""

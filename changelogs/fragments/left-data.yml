@@ -9,5 +9,6 @@ breaking_changes:
   - restore_data - refuse to restore a service into a volume that it no longer mounts, and fail after the restore
     if the named service does not exist. To restore only the data, name the volume or the path.
 bugfixes:
+  - health - report a task whose process has ended unnoticed by the engine as the error ``task_process_gone``.
   - restore_data - do not advise to recreate a removed service if a newer one writes to its data.
   - backup_data, health - do not fail if a service is removed while the facts are gathered.

@@ -61,6 +61,29 @@ def test_a_frozen_process_is_named_and_restarted(scene, name, unit, process):
     wait_for_worker(scene)
 
 
+def test_a_task_that_has_died_unnoticed(scene):
+    """Its process ends while containerd is frozen, and the restart of containerd loses that event."""
+
+    def pids():
+        containers = host.docker("ps", "--quiet", "--filter=name=ghost").split()
+        return [host.docker("inspect", "--format={{.State.Pid}}", container).strip() for container in containers]
+
+    host = scene["w1"]
+    scene.service("ghost", "--constraint node.role==worker")
+    wait_until(pids, timeout=90, what="the task on w1")
+    (pid,) = pids()
+    assert ("task_process_gone", "ghost") not in scene.findings(health_settle_timeout=0)
+    signal(host, "STOP", "containerd")
+    host.run(f"kill -KILL {pid}; sleep 25; systemctl restart --job-mode=ignore-requirements containerd")
+    wait_for_worker(scene)
+    assert pids() == [pid]
+    finding = scene.findings(health_settle_timeout=0)["task_process_gone", "ghost"]
+    scene.playbook(scene.lab, ad_hoc_plays(finding["remedy"]))
+    wait_until(lambda: pids() not in ([], [pid]), timeout=90, what="a new task")
+    host.run(f"test -d /proc/{pids()[0]}")
+    scene["m1"].docker("service", "rm", "ghost")
+
+
 def test_a_busy_engine_is_no_finding(scene):
     """containerd runs only for a moment every seven seconds, which is longer than the limit of a quick read."""
     stutter = "p=$(systemctl show --property=MainPID --value containerd); "

@@ -380,6 +380,8 @@ class SymptomsInfo:
     missing_references: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     #: By task ID, the volumes and bound directories that were deleted since its start.
     deleted_mounts: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    #: By task ID, the container that the engine lists as running, although its process has ended.
+    dead_containers: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -65,6 +65,7 @@ def one_of_three_managers_joins_again_at_a_usable_address(user):
     assert user.world.entry("m3")["address"] == user.world.hosts["m3"]["address"]
 
 
+cured_in(_SCENARIOS + "test_a_task_that_has_died_unnoticed", "task_process_gone", SILENCE, "End the task")
 cured_in(
     _SCENARIOS + "test_a_frozen_process_is_named_and_restarted", "engine_unresponsive", TROUBLE, "systemctl restart"
 )

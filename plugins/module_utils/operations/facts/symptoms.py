@@ -8,12 +8,13 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import re
+import time
 import typing as t
 from pathlib import Path
 
 from ...data.volumes.successors import source_of
 from ...encoding import Json
-from ...engine.client import Engine
+from ...engine.client import QUICK, Engine
 from ...engine.model import TASK_ID_LABEL
 from ...engine.services.previous_spec import missing_references
 from ...engine.services.volume_origins import actual_origins, wanted_origins
@@ -28,6 +29,10 @@ from ..hosts.task_mounts import covered_mounts, deleted_mounts, inspect_containe
 _RECENT_ERROR = re.compile(r"Exited \([1-9]\d*\) .*(second|minute)")
 _RECENT_SUCCESS = re.compile(r"Exited \(0\) .*(second|minute)")
 _MOST_CRASHES = 100
+_PROCESSES = Path("/proc")
+_CONTAINER_ID = re.compile(rb"[0-9a-f]{64}")
+#: Seconds in which the engine notices an ordinary exit.
+_EXIT_SECONDS = 1
 _DEFAULT_HEALTH_RETRIES = 3
 _IP_FORWARD = Path("/proc/sys/net/ipv4/ip_forward")
 
@@ -61,7 +66,38 @@ def symptom_facts(engine: Engine) -> SymptomsInfo:
     deleted: dict[str, list[str]] = {}
     for container, mount in deleted_mounts(engine, tasks.values()):
         deleted.setdefault(container["Labels"][TASK_ID_LABEL], []).append(source_of(mount))
-    return SymptomsInfo(crashes, _covered_mounts(engine, tasks), ip_forward, deleted_mounts=deleted)
+    dead = _dead_containers(engine, tasks)
+    return SymptomsInfo(
+        crashes, _covered_mounts(engine, tasks), ip_forward, deleted_mounts=deleted, dead_containers=dead
+    )
+
+
+def _dead_containers(engine: Engine, tasks: t.Mapping[str, Json]) -> dict[str, str]:
+    """Return the containers that the engine lists as running, although their process has ended, by task ID.
+
+    The engine misses an exit while containerd is frozen. The control groups spare a request for each sound container.
+    """
+    running = {task: container for task, container in tasks.items() if container["State"] == "running"}
+    groups = set()
+    for file in _PROCESSES.glob("[0-9]*/cgroup") if running else ():
+        with contextlib.suppress(OSError):  # it has just ended
+            groups.update(_CONTAINER_ID.findall(file.read_bytes()))
+    suspects = {task: container for task, container in running.items() if container["Id"].encode() not in groups}
+    return {task: container["Id"] for task, container in suspects.items() if _has_no_process(engine, container)}
+
+
+def _has_no_process(engine: Engine, container: Json) -> bool:
+    """Whether the engine cannot list a container's processes, and still takes it for running a moment later."""
+    with contextlib.suppress(EngineError):
+        engine.call(
+            "GET", f"/containers/{container['Id']}/top", attempted="list a container's processes", timeout=QUICK
+        )
+        return False
+    time.sleep(_EXIT_SECONDS)
+    with contextlib.suppress(EngineError):  # it has just been removed
+        state = inspect_container(engine, container)["State"]
+        return bool(state["Running"]) and not (_PROCESSES / str(state["Pid"])).exists()
+    return False
 
 
 def _crashes(engine: Engine, tasks: t.Mapping[str, Json]) -> t.Iterator[Crash]:

@@ -68,6 +68,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     nodes.check_hostnames,
     nodes.check_states,
     silence.check_members,
+    silence.check_processes,
     silence.check_answers,
     nodes.check_removed,
     engines.check_versions,

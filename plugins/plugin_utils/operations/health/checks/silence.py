@@ -57,6 +57,26 @@ def _engine_remedy(context: Context, host: str, info: HostInfo) -> str:
     return context.troubles.restart_remedy(host)
 
 
+def check_processes(context: Context) -> Findings:
+    """Report the tasks that count as running, although their process has ended. Swarm would never replace them."""
+    names = {service["ID"]: service["Spec"]["Name"] for service in context.workloads.services}
+    services = {task.id: names.get(task.service_id) for task in context.workloads.tasks}
+    for host, info in sorted(context.swarm.infos.items()):
+        for task, container in sorted(info.facts.symptoms.dead_containers.items() if info.facts.symptoms else ()):
+            if service := services.get(task):
+                what = (
+                    f"its task on {host} counts as running, but the process has ended, and the engine has not noticed"
+                )
+                kill = say.ad_hoc(host, say.command(t"docker kill {container[:12]}"))
+                yield Finding(
+                    "task_process_gone",
+                    "error",
+                    what,
+                    service,
+                    remedy="End the task, so that Swarm replaces it: " + kill,
+                )
+
+
 def check_answers(context: Context) -> Findings:
     """Report the working members that have left a question unanswered. The other hosts have a finding about their state."""
     for host, info in sorted(context.swarm.infos.items()):

@@ -11,6 +11,7 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import EngineError
 from ansible_collections.quorate.swarm.plugins.module_utils.host import mounts
 from ansible_collections.quorate.swarm.plugins.module_utils.host.network import overlay_tcp
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.facts import symptoms
@@ -72,3 +73,31 @@ def test_a_clean_exit_is_a_crash_only_after_a_failed_health_check(failures, retr
         "Config": {"Healthcheck": {"Retries": retries}},
     }
     assert len(symptoms.symptom_facts(engine).crashes) == crashes
+
+
+@pytest.mark.parametrize(
+    ("cgroup", "has_top", "state", "is_dead"),
+    [
+        ("", False, {"Running": True, "Pid": 9}, True),
+        (f"0::/system.slice/docker-{'a' * 64}.scope", False, {"Running": True, "Pid": 9}, False),
+        ("", True, {"Running": True, "Pid": 9}, False),
+        ("", False, {"Running": True, "Pid": 7}, False),
+        ("", False, {"Running": False, "Pid": 0}, False),
+    ],
+    ids=["missed exit", "in its group", "in another namespace", "host without ps", "ordinary exit"],
+)
+def test_a_container_is_dead_only_if_neither_the_host_nor_the_engine_finds_its_process(
+    tmp_path, monkeypatch, cgroup, has_top, state, is_dead
+):
+    def call(method, path, **dummy):
+        if path.endswith("/top") and not has_top:
+            raise EngineError("list its processes", "not found")
+        return {"State": state}
+
+    (tmp_path / "7").mkdir()
+    (tmp_path / "7/cgroup").write_text(cgroup)
+    monkeypatch.setattr(symptoms, "_PROCESSES", tmp_path)
+    monkeypatch.setattr(symptoms, "_EXIT_SECONDS", 0)
+    engine = mock.Mock(base_url="unix:///run/docker.sock", call=call)
+    engine.containers.return_value = [container("a" * 64, "Up 1 minute")]
+    assert symptoms.symptom_facts(engine).dead_containers == ({"a" * 64: "a" * 64} if is_dead else {})

@@ -120,6 +120,17 @@ def test_deleted_data_is_restored(apps):
     assert apps.identity("again") == "by-hand" and not apps.found("mount_deleted", "data_lost")
 
 
+def test_a_directory_that_was_created_anew_is_seen_after_the_task_has_restarted(apps):
+    before = apps.create(reborn="/srv/reborn", spool="/srv/spool")
+    apps.site.back_up()
+    apps.host.run("docker service scale reborn=0; sleep 1; rm -r /srv/reborn /srv/spool/*; mkdir /srv/reborn")
+    apps.host.run("docker service scale reborn=1; rm -rf /srv/reborn/*")  # this application writes at its start
+    found = apps.found("mount_deleted", "data_lost")
+    assert found.keys() == {"reborn"}
+    apps.paste(found["reborn"]["remedy"])
+    assert apps.identity("reborn") == before["reborn"] and not apps.found("mount_deleted")
+
+
 def test_a_renamed_service_gets_its_data(apps):
     before = apps.create(blog="posts")
     apps.site.back_up()

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ...engine.services.host_storage import DataCopy
 from ...engine.services.storage import LocalData, is_named, is_system_path
+from ..files.identity import birth_time
 from ..files.shares import is_stalled, is_stalled_point, real_path
 from .lineage import read_lineages
 from .restore_records import RestoreRecords
@@ -65,7 +66,7 @@ def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
     is_in_data_root = copy.kind == "volume" and (path.parent.name, path.name) == (copy.source, "_data")
     created = int(path.parent.stat().st_mtime) if is_in_data_root else 0
     if not records.has_data(path):
-        return dataclasses.replace(copy, is_empty=True, created=created)
+        return dataclasses.replace(copy, is_empty=True, created=created, born=birth_time(real_path(path)) // 10**9)
     times = _change_times(real_path(path))
     return dataclasses.replace(
         copy, created=created, filled=min(times), written=max(times), is_file=not real_path(path).is_dir()

@@ -28,6 +28,8 @@ _OPTIONS = {
     "forks": "--forks",
 }
 _DEFAULTS = {"tags": ["all"], "forks": [5]}
+#: Variables of a host, which no role specifies. A remedy may give one with -e.
+_ADDRESSES = ("swarm_advertise_address", "swarm_data_path_address", "swarm_listen_address")
 #: Documented variables that may contain a secret, although they are not marked no_log.
 _MAY_BE_SECRET = re.compile(
     r"command|environment|password|_url|_program|repository|copies|restic|identity|kept_in|swarm_data_services"
@@ -74,7 +76,7 @@ def _is_repeatable(argument: str) -> bool:
 
 
 def _has_no_secret(name: str, value: object) -> bool:
-    if is_plain_setting(name, value):
+    if is_plain_setting(name, value) or (name in _ADDRESSES and re.fullmatch(r"[\w.:\[\]-]+", str(value))):
         return True
     spec = spec_of(name)
     return bool(spec) and not spec.get("no_log") and not _MAY_BE_SECRET.search(name) and "://" not in str(value)

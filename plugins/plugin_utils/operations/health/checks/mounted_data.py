@@ -9,7 +9,8 @@ import dataclasses
 import typing as t
 
 from .....module_utils import say
-from .....module_utils.engine.services.storage import LocalData, data_named
+from .....module_utils.engine.services.storage import LocalData, data_named, mounts_of
+from .....module_utils.moment import moment
 from .....module_utils.workloads.former_mounts import MountHistory
 from ....stores.points.backup.left_mounts import LEFT_MOUNT, MAY_HAVE_LEFT_MOUNT, LeftMounts
 from ....stores.points.choice.succession import Succession
@@ -49,15 +50,34 @@ def _deleted_mounts(seen: Observation, point: Point | None) -> Findings:
         by_service: dict[str, set[LocalData]] = {}
         for task_id in deleted.keys() & tasks.keys():
             by_service.setdefault(tasks[task_id].service_id, set()).update(map(data_named, deleted[task_id]))
+        consequences = dict.fromkeys(
+            by_service, "after the task had started, so the task sees no files there, and cannot write"
+        )
+        for service_id, data in _recreated_directories(seen, point, host) if point else ():
+            by_service.setdefault(service_id, set()).add(data)
+            consequences.setdefault(service_id, "after the last backup, and is empty now")
         for service_id, lost in sorted(by_service.items()):
-            what = (
-                f"{', '.join(map(str, sorted(lost)))} on {host} was deleted after the task had started, so the task "
-                "sees no files there, and cannot write"
-            )
+            what = f"{', '.join(map(str, sorted(lost)))} on {host} was deleted {consequences[service_id]}"
             remedy = say.text(t"Put back any missing files, and restart the task: {_restart_command(seen, service_id)}")
             if point and (command := _restore_command(seen, point, info.node_id, lost)):
                 remedy = say.text(t"Restore the data, which restarts the task: {command}")
             yield Finding("mount_deleted", "error", what, seen.specs[service_id]["Name"], remedy=remedy)
+
+
+def _recreated_directories(seen: Observation, point: Point, host: str) -> t.Iterator[tuple[str, LocalData]]:
+    """Yield each service, by ID, with a bound directory that is empty and younger than a backup in which it had content.
+
+    A task that has started since shows no sign of the deletion. An application that empties its directory keeps it.
+    """
+    node_id = seen.swarm.infos[host].node_id
+    for copy in point.copies:
+        found = seen.storage[host].copy_of(copy.data) if host in seen.storage else None
+        if copy.kind == "volume" or copy.node_id != node_id or not copy.size or not found:
+            continue
+        if found.is_empty and found.born > moment(copy.created):
+            for service_id, spec in seen.specs.items():
+                if any(mount.get("Source", "").rstrip("/") == copy.source for mount in mounts_of(spec)):
+                    yield service_id, copy.data
 
 
 def _restart_command(seen: Observation, service_id: str) -> str:

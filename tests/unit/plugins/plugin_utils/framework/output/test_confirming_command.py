@@ -22,10 +22,15 @@ def test_it_repeats_what_decides_the_plan():
     )
 
 
+def test_it_repeats_the_address_that_a_remedy_has_given():
+    assert command("swarm_advertise_address=10.0.0.11").endswith(" -e swarm_advertise_address=10.0.0.11")
+
+
 @pytest.mark.parametrize(
     "argument",
     [
         "swarm_unlock_keys=hunter2",
+        "swarm_advertise_address=me:hunter2@10.0.0.11",
         "restore_host=m1 ansible_become_password=hunter2",
         "my_own=hunter2",
         "swarm_data_repository=rest:https://me:hunter2@localhost/",

@@ -80,6 +80,9 @@ def test_a_removed_volume_is_restored_before_any_task_starts(user):
     [
         ({}, {}, "present"),
         ({"is_empty": True}, {}, "orders"),
+        ({"is_empty": True, "born": 1, "emptied": 2}, {}, "present"),
+        ({"is_empty": True, "born": 1, "emptied": int(time.time()) + 86400}, {}, "orders"),
+        ({"is_empty": True, "born": int(time.time()) + 86400, "emptied": 2}, {}, "orders"),
         ({"is_empty": True}, {"swarm_disposable_volumes": "db"}, "present"),
         ({"is_empty": True}, {"swarm_data_keep_content": "volume/db"}, "present"),
         ({"created": int(time.time()) + 86400}, {}, "orders"),

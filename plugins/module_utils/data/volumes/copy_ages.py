@@ -66,7 +66,10 @@ def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
     is_in_data_root = copy.kind == "volume" and (path.parent.name, path.name) == (copy.source, "_data")
     created = int(path.parent.stat().st_mtime) if is_in_data_root else 0
     if not records.has_data(path):
-        return dataclasses.replace(copy, is_empty=True, created=created, born=birth_time(real_path(path)) // 10**9)
+        real = real_path(path)
+        born = birth_time(real) // 10**9
+        emptied = int(real.stat().st_ctime) if real.exists() else 0
+        return dataclasses.replace(copy, is_empty=True, created=created, born=born, emptied=emptied)
     times = _change_times(real_path(path))
     return dataclasses.replace(
         copy, created=created, filled=min(times), written=max(times), is_file=not real_path(path).is_dir()

@@ -74,6 +74,7 @@ class DataCopy:
     oldest_file: int = 0  #: the birth of the oldest among those
     copied_from: t.Sequence[str] = ()  #: the volumes and paths whose files that comparison has found in it
     born: int = 0  #: when an empty directory was created
+    emptied: int = 0  #: it has been empty at least since then
     is_file: bool = False  #: whether a bind mount has a single file
 
     @property

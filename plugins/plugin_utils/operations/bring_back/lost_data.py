@@ -139,5 +139,8 @@ class DataSearch:
             return storage.holds(data) is False
         ledger = self.chosen.point.ledger
         is_marked = any(known.is_marked and known.lineage == copy.lineage for known in (ledger.data if ledger else ()))
-        is_younger = bool(self.survey.point_time) and found.since >= moment(self.survey.point_time)
-        return found.is_empty or (is_marked and is_younger and not found.chosen)
+        then = moment(self.survey.point_time) if self.survey.point_time else 0
+        is_younger = 0 < then <= found.since
+        # The directory of the backup was empty at that point already, as a queue is that has been worked off.
+        was_empty = 0 < found.emptied < then and 0 < found.born <= moment(copy.created)
+        return (found.is_empty and not was_empty) or (is_marked and is_younger and not found.chosen)

@@ -1795,6 +1795,9 @@ releases:
         - backup - with ``swarm_data_repository``, a success does not renew the heartbeat
           in the inventory, which belongs to ``backup_data``. Schedule ``backup_data``.
           To monitor ``backup`` too, give it its own URL with ``-e @FILE``.
+        - backup_data - a recovery point is incomplete while a service has left its
+          data, or a task has a deleted directory. If you no longer need an old volume,
+          remove it, or add it to ``swarm_disposable_volumes``.
         - backup_data - each host has its own restic repository, so the first backup
           uploads all data once more. Run ``prepare``, which says how much room that
           needs. Release 1.5.0 cannot read the new points. Scripts that use restic
@@ -1805,6 +1808,11 @@ releases:
           has its own ``password``. The first backup moves a directory to it, and
           deletes the file ``password``; delete it from your mirrors too. A ``password_file``
           inside the repository is refused; move it.
+        - bring_back - fail if a named service does not work, or if nothing was created
+          for a stack that lacks its last removed services. Follow the printed command.
+        - bring_back - running a former image on data that another image has used
+          since needs ``bring_back_allow_older_image=true``, or ``allow_older_image``
+          of ``swarm_bring_back``. Add it where you revert such a service on purpose.
         - health - a worker with archives that are not encrypted is the error ``archives_on_worker``.
           To move them off a former manager, run ``remove_node`` with ``remove_node_archives_only=true``.
         - list_backups - a place that cannot be read fails the run, after the rest
@@ -1822,6 +1830,9 @@ releases:
         - restore, swarm_restore - both join tokens are replaced before the manager
           admits a join. Update stored tokens after a restore, or set ``restore_rotate_join_tokens=false``
           (``rotate_join_tokens`` of the module).
+        - restore_data - refuse to restore a service into a volume that it no longer
+          mounts, and fail after the restore if the named service does not exist.
+          To restore only the data, name the volume or the path.
         - schedule - a job for root is refused if its backups would go to root's ``~``
           instead of yours. Set ``schedule_user``, or use an absolute path.
         - schedule - if you run it in a directory with ``ansible.cfg`` above the inventory,
@@ -1872,10 +1883,29 @@ releases:
           like any other failure.
         - backup_data - the report counted each node's build of an image as another
           image. It now says ``Saved 1 image in 3 versions``.
+        - backup_data, health - do not fail if a service is removed while the facts
+          are gathered.
+        - bring_back - never start a second writer on a volume or bind mount. The
+          plan names the service that is in the way, and ``bring_back_stop`` stops
+          it. For a standalone container, the refusal has the command that stops it.
+        - bring_back - print one command for everything that is left out of a stack.
         - drain_managers - move no task to a manager that is drained next.
+        - health - do not announce a leader election while waiting to repeat a port
+          test.
+        - health - report a manager that advertises loopback or a Docker bridge as
+          the error ``address_unusable``, and print the command that moves it. A one-node
+          swarm without further hosts may keep such an address, and no longer gets
+          ``address_not_on_host`` for loopback.
+        - health - report a ready node whose engine hangs or is down as the error
+          ``engine_unresponsive``.
+        - health - report a task whose process has ended unnoticed by the engine as
+          the error ``task_process_gone``.
+        - health - report the dead task of a global service on a paused node.
         - health - the remedy for blocked gossip names the data path port too.
         - health - the time to match volumes with their backups no longer grows with
           the square of their number.
+        - history - the printed command now undoes changes as well as removals, also
+          those of ``stack deploy --prune``.
         - printed commands can be pasted if a path or a name has a blank.
         - printed commands that restore data keep the ``swarm_data_use_copy`` of the
           run.
@@ -1892,6 +1922,8 @@ releases:
           by its DNS name no longer counts twice.
         - restore, replay, restore_data - flush loaded images to the disk, and load
           an image again after a power cut.
+        - restore_data - do not advise to recreate a removed service if a newer one
+          writes to its data.
         - schedule - the remedy of a failed trial offers ``schedule_directory``, and
           no longer replaces ``schedule_arguments``.
         - schedule - the trial of ``backup_data`` accepts a repository that only the
@@ -1915,12 +1947,33 @@ releases:
           unchanged, if it is set.
         - backup_data - new data that cannot fit into the repository is refused before
           anything is paused.
+        - bring_back - with ``bring_back_at``, return services or stacks to their
+          state at a time, a log index or a recovery point. It reverts changes, attaches
+          recreated secrets, configs and networks, puts back node labels, and restores
+          data that is gone.
+        - health - for a sick service, say when it last ran and what has changed since,
+          and print the ``bring_back`` command that returns to that state. It replaces
+          the advice ``docker service rollback``, which could fail.
+        - health - name a kernel without ESP as the cause of ``overlay_unreachable``.
+        - health - report a failed read or query on a host as the warning ``host_unchecked``.
+        - health - report a service that has left its data by a changed or dropped
+          mount (``service_left_data``), and a directory that was deleted under a
+          running task (``mount_deleted``), each with the command that gets the data
+          back.
+        - health - the new error ``reference_missing`` reports a service that refers
+          to a removed secret or config.
         - prepare - list what must be done before the next backup, and move all repositories
           from ``swarm_backup_former_passwords`` to the current password.
+        - restore_data - ``service/NAME`` finds the volumes of a service that was
+          renamed after the backup.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap
           of one service.
+        - swarm_history - add the options ``last_good`` and ``undo``.
+        - swarm_info - return ``engine.hung_process`` and ``unanswered``, stop waiting
+          for an engine that hangs, and wait longer for a busy one.
         - swarm_move, swarm_recover, swarm_repair, swarm_restore - the return value
           ``staying`` names the tasks that stay with their data.
+        - swarm_recovery_point - add the option ``point``.
         - swarm_restore - new options ``remove_nodes`` and ``replaced_nodes``, and
           the return value ``nodes``.
         - swarm_unlock_key - new options ``raft_key`` and ``former_raft_key``, and
@@ -1962,12 +2015,16 @@ releases:
     fragments:
       - archives.yml
       - backup-data-wording.yml
+      - bring-back-at.yml
       - hosts.yml
+      - last_good_state.yml
+      - left-data.yml
       - libraries.yml
       - porting-guide.yml
       - quoted-backup-directory.yml
       - revoked-stays-revoked.yml
       - short-manual.yml
+      - silent-hosts.yml
       - staying_tasks.yml
       - stores.yml
       - typed-messages.yml

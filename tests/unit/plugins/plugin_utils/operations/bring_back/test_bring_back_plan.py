@@ -54,7 +54,7 @@ def test_one_manager_of_one_swarm_does_it() -> None:
         "cluster_id": "",
     }
     known = {"cluster_id": "blue", "volumes": {"id-m3": ["db"]}, "nodes": {}, "data": data, "host_storage": []}
-    known |= {"at": "", "names_point": False, "restored": []}
+    known |= {"at": "", "names_point": False, "restored": [], "kept_data": [], "point": ""}
     assert bring_back.plan(play(infos, **WORDS)).result_fields() == {
         "host": "m2",
         "keys_of": "blue",

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from unittest import mock
 
 from cases import BLUE, RED
@@ -257,7 +258,8 @@ def earlier_changes(user: User, words: str) -> None:
     archive = _add_archive(user)
     attempt = succeeds(user.run("history"))
     done = succeeds(user.add_options(attempt, attempt.after(words), ARCHIVE=archive))
-    assert f"quorate.swarm.bring_back -e bring_back=secret/password -e swarm_archive={archive}" in done.output
+    command = r"quorate\.swarm\.bring_back -e bring_back=secret/password -e bring_back_at=\S+ -e swarm_archive="
+    assert re.search(command + re.escape(str(archive)), done.output), done.output
     succeeds(user.paste(done.after("To undo")))
     assert user.world.swarms[RED]["brought_back"] == ["secret/password"]
 

@@ -216,7 +216,6 @@ WITHOUT_VALUE = {
         copy_archive_archive health_restart_hosts history_compared_with
         move_manager_hosts move_manager_lost_managers
         rejoin_manager_host remove_node_node repair_lost_managers repair_second_host
-        bring_back_allow_older_image bring_back_at bring_back_stop
         restore_at restore_host restore_keep_nodes restore_lost_managers restore_nodes
         swarm_data_from swarm_data_keep_content swarm_data_points swarm_data_take_backup
     """,

@@ -112,7 +112,7 @@ storage:
           version_added: 1.4.0
         is_in_use: {description: "Whether it has data, and a running container can write to it.", type: bool, version_added: 2.0.0}
         sampled_size: {description: "The bytes in its first files, if it may have replaced other data or been replaced.", type: int, version_added: 2.0.0}
-        born: {description: When an empty directory was created., type: int, version_added: 2.0.0}
+        replacement_size: {description: Bytes in a directory that has replaced the backed-up one., type: int, version_added: 2.0.0}
         emptied: {description: It has been empty at least since then., type: int, version_added: 2.0.0}
         is_file: {description: Whether a bind mount has a single file., type: bool, version_added: 2.0.0}
         oldest_file: {description: When the oldest of those files was created., type: int, version_added: 2.0.0}

@@ -121,10 +121,13 @@ def test_deleted_data_is_restored(apps):
 
 
 def test_a_directory_that_was_created_anew_is_seen_after_the_task_has_restarted(apps):
-    before = apps.create(reborn="/srv/reborn", spool="/srv/spool")
+    before = apps.create(reborn="/srv/reborn", spool="/srv/spool", code="/srv/code")
+    apps.host.run("seq 1000 > /srv/reborn/upload")
     apps.site.back_up()
-    apps.host.run("docker service scale reborn=0; sleep 1; rm -r /srv/reborn /srv/spool/*; mkdir /srv/reborn")
-    apps.host.run("docker service scale reborn=1; rm -rf /srv/reborn/*")  # this application writes at its start
+    apps.host.run("docker service scale reborn=0 code=0; sleep 3; rm -r /srv/reborn /srv/spool/*; mkdir /srv/reborn")
+    apps.host.run("cp -r /srv/code /srv/next; rm -r /srv/code; mv /srv/next /srv/code")
+    apps.host.run("docker service scale reborn=1 code=1")
+    assert apps.identity("reborn") != before["reborn"]  # it has written to the new directory
     found = apps.found("mount_deleted", "data_lost")
     assert found.keys() == {"reborn"}
     apps.paste(found["reborn"]["remedy"])

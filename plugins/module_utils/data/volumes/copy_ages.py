@@ -14,10 +14,11 @@ from pathlib import Path
 
 from ...engine.services.host_storage import DataCopy
 from ...engine.services.storage import LocalData, is_named, is_system_path
-from ..files.identity import birth_time
+from ..files.identity import identity_of
 from ..files.shares import is_stalled, is_stalled_point, real_path
 from .lineage import read_lineages
 from .restore_records import RestoreRecords
+from .successors import small_size
 
 #: How many entries of a directory are read.
 _SAMPLE = 100
@@ -50,8 +51,17 @@ def read_copies(
             copy = dataclasses.replace(
                 copy, lineage=record.id, replaced=record.replaced, chosen=record.chosen, chosen_for=record.chosen_for
             )
+            if data.kind != "volume" and record.directory and not is_stalled(path):
+                with contextlib.suppress(OSError):
+                    copy = _with_replacement(copy, real_path(path), record.directory)
         copies.append(copy)
     return copies
+
+
+def _with_replacement(copy: DataCopy, path: Path, recorded: str) -> DataCopy:
+    """Add the size of a directory that is not the one which the last backup or restore has seen."""
+    is_replaced = path.is_dir() and identity_of(path) not in ("", recorded)
+    return dataclasses.replace(copy, replacement_size=small_size(path)) if is_replaced else copy
 
 
 def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
@@ -67,9 +77,8 @@ def _with_ages(copy: DataCopy, path: Path, records: RestoreRecords) -> DataCopy:
     created = int(path.parent.stat().st_mtime) if is_in_data_root else 0
     if not records.has_data(path):
         real = real_path(path)
-        born = birth_time(real) // 10**9
         emptied = int(real.stat().st_ctime) if real.exists() else 0
-        return dataclasses.replace(copy, is_empty=True, created=created, born=born, emptied=emptied)
+        return dataclasses.replace(copy, is_empty=True, created=created, emptied=emptied)
     times = _change_times(real_path(path))
     return dataclasses.replace(
         copy, created=created, filled=min(times), written=max(times), is_file=not real_path(path).is_dir()

@@ -144,6 +144,12 @@ def _sample(root: Path) -> tuple[_Sample, bool]:
     return files, not pending
 
 
+def small_size(root: Path) -> int | None:
+    """Return the bytes in the files of a tree; None if it has too many entries to read them all."""
+    files, is_whole = _sample(root)
+    return sum(file.st_size for file in files.values()) if is_whole else None
+
+
 def _measured(copy: DataCopy, root: Path, files: _Sample) -> DataCopy:
     """Add to a copy the size of these files, and the birth of the oldest: a database keeps moving their change times."""
     births = (birth_time(root / name) // _SECOND for name in itertools.islice(files, _MOST_BIRTHS))

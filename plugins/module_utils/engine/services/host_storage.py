@@ -73,9 +73,14 @@ class DataCopy:
     )
     oldest_file: int = 0  #: the birth of the oldest among those
     copied_from: t.Sequence[str] = ()  #: the volumes and paths whose files that comparison has found in it
-    born: int = 0  #: when an empty directory was created
+    #: Bytes in a bound directory that has replaced the backed-up one. None for the original, and if it has very many files.
+    replacement_size: int | None = None
     emptied: int = 0  #: it has been empty at least since then
     is_file: bool = False  #: whether a bind mount has a single file
+
+    def has_replaced(self, size: int) -> bool:
+        """Whether a directory with this many bytes was deleted, and the present one has less than half as many."""
+        return self.replacement_size is not None and 2 * self.replacement_size < size
 
     @property
     def since(self) -> int:

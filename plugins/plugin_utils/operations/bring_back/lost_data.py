@@ -10,7 +10,7 @@ import functools
 import typing as t
 
 from ....module_utils.engine.services.host_storage import HostStorage
-from ....module_utils.engine.services.storage import LocalData, is_named, rendered
+from ....module_utils.engine.services.storage import LocalData, is_named
 from ....module_utils.moment import moment, moment_text
 from ....module_utils.results.bring_back import BringBackResult, NewerData
 from ....module_utils.results.storage_info import StorageInfo
@@ -53,15 +53,9 @@ def deleted_sources(survey: BringBackResult, infos: HostInfos) -> dict[str, list
     return deleted
 
 
-def mounted_as(copy: Copy) -> set[str]:
-    """Return the names under which services mount the data of a copy."""
-    templates = (rendered(use.template, {"Service.Name": use.service}) for use in copy.uses)
-    return {source.rstrip("/") for source in (copy.source, *templates)}
-
-
 def copies_before(point: Point, newer: NewerData) -> list[Copy]:
     """Return the copies of some data that were made before the other image has used it."""
-    own = [copy for copy in point.copies if newer.source in mounted_as(copy) and not copy.is_network]
+    own = [copy for copy in point.copies if newer.source in copy.mounted_as and not copy.is_network]
     return [copy for copy in own if created_of(copy.point or point.id) <= newer.since]
 
 
@@ -89,7 +83,7 @@ class DataSearch:
         succession = Succession.of(point.nodes, self.infos, {}, "")
         storage = storage_by_host(self.play, self.infos)
         own = [copy for copy in point.copies if not (copy.is_network or copy.is_optional)]
-        own = [copy for copy in own if not mounted_as(copy).isdisjoint(self.survey.sources)]
+        own = [copy for copy in own if not copy.mounted_as.isdisjoint(self.survey.sources)]
         snapshots = {copy.snapshot for copy in own if self._is_needed(copy, succession, storage)}
         copies = [copy for copy in own if copy.snapshot in snapshots]
         if plan.names_point:
@@ -102,7 +96,7 @@ class DataSearch:
         )
         node_ids = {host: info.node_id for host, info in self.infos.items() if info.node_id}
         plan.data = DataPlan.of(self.play, dataclasses.replace(self.chosen, point=part), succession, node_ids)
-        plan.restored = sorted({source for copy in copies for source in mounted_as(copy)})
+        plan.restored = sorted({source for copy in copies for source in copy.mounted_as})
         plan.host_storage = [plan.data.added_to(host, stored) for host, stored in storage.items()]
         plan.volumes.update({stored.node_id: list(stored.volumes) for stored in plan.host_storage})
 
@@ -142,5 +136,6 @@ class DataSearch:
         then = moment(self.survey.point_time) if self.survey.point_time else 0
         is_younger = 0 < then <= found.since
         # The directory of the backup was empty at that point already, as a queue is that has been worked off.
-        was_empty = 0 < found.emptied < then and 0 < found.born <= moment(copy.created)
-        return (found.is_empty and not was_empty) or (is_marked and is_younger and not found.chosen)
+        was_empty = 0 < found.emptied < then and found.created <= moment(copy.created)
+        is_other = found.has_replaced(copy.size) or (is_marked and is_younger and not found.chosen)
+        return is_other or (found.is_empty and not was_empty)

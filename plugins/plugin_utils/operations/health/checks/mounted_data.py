@@ -9,8 +9,7 @@ import dataclasses
 import typing as t
 
 from .....module_utils import say
-from .....module_utils.engine.services.storage import LocalData, data_named, mounts_of
-from .....module_utils.moment import moment
+from .....module_utils.engine.services.storage import LocalData, data_named, mounts_of, rendered
 from .....module_utils.workloads.former_mounts import MountHistory
 from ....stores.points.backup.left_mounts import LEFT_MOUNT, MAY_HAVE_LEFT_MOUNT, LeftMounts
 from ....stores.points.choice.succession import Succession
@@ -55,7 +54,7 @@ def _deleted_mounts(seen: Observation, point: Point | None) -> Findings:
         )
         for service_id, data in _recreated_directories(seen, point, host) if point else ():
             by_service.setdefault(service_id, set()).add(data)
-            consequences.setdefault(service_id, "after the last backup, and is empty now")
+            consequences.setdefault(service_id, "after the last backup, and has less than half of its content now")
         for service_id, lost in sorted(by_service.items()):
             what = f"{', '.join(map(str, sorted(lost)))} on {host} was deleted {consequences[service_id]}"
             remedy = say.text(t"Put back any missing files, and restart the task: {_restart_command(seen, service_id)}")
@@ -65,19 +64,19 @@ def _deleted_mounts(seen: Observation, point: Point | None) -> Findings:
 
 
 def _recreated_directories(seen: Observation, point: Point, host: str) -> t.Iterator[tuple[str, LocalData]]:
-    """Yield each service, by ID, with a bound directory that is empty and younger than a backup in which it had content.
+    """Yield each service, by ID, with a bound directory that has replaced the one of the backup, and lacks its content.
 
     A task that has started since shows no sign of the deletion. An application that empties its directory keeps it.
     """
     node_id = seen.swarm.infos[host].node_id
     for copy in point.copies:
         found = seen.storage[host].copy_of(copy.data) if host in seen.storage else None
-        if copy.kind == "volume" or copy.node_id != node_id or not copy.size or not found:
+        if copy.node_id != node_id or not found or not found.has_replaced(copy.size):
             continue
-        if found.is_empty and found.born > moment(copy.created):
-            for service_id, spec in seen.specs.items():
-                if any(mount.get("Source", "").rstrip("/") == copy.source for mount in mounts_of(spec)):
-                    yield service_id, copy.data
+        for service_id, spec in seen.specs.items():
+            sources = (rendered(mount.get("Source", ""), {"Service.Name": spec["Name"]}) for mount in mounts_of(spec))
+            if not copy.mounted_as.isdisjoint(source.rstrip("/") for source in sources):
+                yield service_id, copy.data
 
 
 def _restart_command(seen: Observation, service_id: str) -> str:

@@ -15,7 +15,7 @@ import typing as t
 
 from .....module_utils import say
 from .....module_utils.data.files.routes import Waypoint
-from .....module_utils.engine.services.storage import LocalData, bound_path
+from .....module_utils.engine.services.storage import LocalData, bound_path, rendered
 from .....module_utils.errors import BadArchive
 from .....module_utils.message import Message
 from .....module_utils.message_json import OUTLINES, pack, unpack
@@ -127,6 +127,12 @@ class Copy(StoredData):
     @property
     def data(self) -> LocalData:
         return LocalData(self.kind, self.source)
+
+    @property
+    def mounted_as(self) -> set[str]:
+        """The names under which services mount this data, also as the template of a slot or a node."""
+        templates = (rendered(use.template, {"Service.Name": use.service}) for use in self.uses)
+        return {source.rstrip("/") for source in (self.source, *templates)}
 
     @property
     def selector(self) -> str:

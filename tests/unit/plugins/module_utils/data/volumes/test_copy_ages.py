@@ -9,6 +9,7 @@ import os
 
 import pytest
 
+from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes import copy_ages
 from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.copy_ages import read_copies
 from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.lineage import write_lineage
 from ansible_collections.quorate.swarm.plugins.module_utils.data.volumes.locations import Location, Volumes
@@ -62,3 +63,17 @@ def test_shared_and_system_paths_are_not_read(tmp_path):
     paths = [f"{tmp_path}/nfs/uploads", "/var/run/docker.sock", f"{tmp_path}/missing/"]
     (copy,) = read_copies(tmp_path, {}, paths, [f"{tmp_path}/nfs"])
     assert (copy.source, copy.is_empty) == (f"{tmp_path}/missing", True)
+
+
+def test_only_a_directory_that_has_replaced_the_recorded_one_is_measured(tmp_path, monkeypatch):
+    monkeypatch.setattr(copy_ages, "is_system_path", lambda path, root: False)
+    root, path = tmp_path / "docker", tmp_path / "uploads"
+    root.mkdir()
+    path.mkdir()
+    write_lineage(Volumes(None, root), Location(LocalData("bind mount", str(path)), path), "one")
+    assert [copy.replacement_size for copy in read_copies(root, {}, (), ())] == [None]
+    path.rename(tmp_path / "deleted")
+    path.mkdir()
+    (path / "new").write_text("four")
+    (copy,) = read_copies(root, {}, (), ())
+    assert (copy.replacement_size, copy.has_replaced(9), copy.has_replaced(8)) == (4, True, False)

@@ -20,17 +20,16 @@ from ...engine.services.previous_spec import missing_references
 from ...engine.services.volume_origins import actual_origins, wanted_origins
 from ...errors import EngineError
 from ...host import boot
+from ...host.engine_process import PROC
 from ...module import Host
 from ...results.info import Crash, SymptomsInfo
 from ...workloads.workload import volumes_of
-from ..hosts.task_mounts import covered_mounts, deleted_mounts, inspect_container
+from ..hosts.task_mounts import container_processes, covered_mounts, deleted_mounts, inspect_container
 
 #: The status in a listing. The engine counts minutes up to an hour (docker/go-units, HumanDuration).
 _RECENT_ERROR = re.compile(r"Exited \([1-9]\d*\) .*(second|minute)")
 _RECENT_SUCCESS = re.compile(r"Exited \(0\) .*(second|minute)")
 _MOST_CRASHES = 100
-_PROCESSES = Path("/proc")
-_CONTAINER_ID = re.compile(rb"[0-9a-f]{64}")
 #: Seconds in which the engine notices an ordinary exit.
 _EXIT_SECONDS = 1
 _DEFAULT_HEALTH_RETRIES = 3
@@ -64,25 +63,22 @@ def symptom_facts(engine: Engine) -> SymptomsInfo:
     with contextlib.suppress(OSError):
         ip_forward = _IP_FORWARD.read_bytes().strip() != b"0"
     deleted: dict[str, list[str]] = {}
-    for container, mount in deleted_mounts(engine, tasks.values()):
+    processes = container_processes() if tasks else {}
+    for container, mount in deleted_mounts(engine, tasks.values(), processes):
         deleted.setdefault(container["Labels"][TASK_ID_LABEL], []).append(source_of(mount))
-    dead = _dead_containers(engine, tasks)
+    dead = _dead_containers(engine, tasks, processes)
     return SymptomsInfo(
         crashes, _covered_mounts(engine, tasks), ip_forward, deleted_mounts=deleted, dead_containers=dead
     )
 
 
-def _dead_containers(engine: Engine, tasks: t.Mapping[str, Json]) -> dict[str, str]:
+def _dead_containers(engine: Engine, tasks: t.Mapping[str, Json], processes: t.Container[str]) -> dict[str, str]:
     """Return the containers that the engine lists as running, although their process has ended, by task ID.
 
-    The engine misses an exit while containerd is frozen. The control groups spare a request for each sound container.
+    The engine misses an exit while containerd is frozen.
     """
     running = {task: container for task, container in tasks.items() if container["State"] == "running"}
-    groups = set()
-    for file in _PROCESSES.glob("[0-9]*/cgroup") if running else ():
-        with contextlib.suppress(OSError):  # it has just ended
-            groups.update(_CONTAINER_ID.findall(file.read_bytes()))
-    suspects = {task: container for task, container in running.items() if container["Id"].encode() not in groups}
+    suspects = {task: container for task, container in running.items() if container["Id"] not in processes}
     return {task: container["Id"] for task, container in suspects.items() if _has_no_process(engine, container)}
 
 
@@ -96,7 +92,7 @@ def _has_no_process(engine: Engine, container: Json) -> bool:
     time.sleep(_EXIT_SECONDS)
     with contextlib.suppress(EngineError):  # it has just been removed
         state = inspect_container(engine, container)["State"]
-        return bool(state["Running"]) and not (_PROCESSES / str(state["Pid"])).exists()
+        return bool(state["Running"]) and not (PROC / str(state["Pid"])).exists()
     return False
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import typing as t
 from pathlib import Path
 
@@ -17,6 +18,7 @@ from ...engine.client import QUICK, Engine
 from ...engine.services.storage import bound_path, is_system_path, paths_overlap
 from ...errors import EngineError
 from ...host.disk import replace_file
+from ...host.engine_process import PROC
 from ...host.mounts import Mounts
 from ...module import Host
 from ...parsing.json_documents import BadJson, read_json
@@ -24,7 +26,7 @@ from ...workloads.workload import volumes_of
 
 #: In the data root (docs/reference/labels_and_host_files.md).
 _RECORD = "quorate-swarm-mounts.json"
-_PROCESSES = Path("/proc")
+_CONTAINER_ID = re.compile(rb"[0-9a-f]{64}")
 
 
 def inspect_container(engine: Engine, container: Json) -> Json:
@@ -57,17 +59,31 @@ def covered_mounts(engine: Engine, containers: t.Iterable[Json]) -> t.Iterator[t
                         yield container, mount
 
 
-def deleted_mounts(engine: Engine, containers: t.Iterable[Json]) -> t.Iterator[tuple[Json, Json]]:
+def container_processes() -> dict[str, int]:
+    """Return a process of each container, by its ID. The control groups tell them without a request for each container."""
+    processes: dict[str, int] = {}
+    for pid in sorted(int(entry.name) for entry in PROC.iterdir() if entry.name.isdecimal()):
+        with contextlib.suppress(OSError):  # it has just ended
+            for container_id in _CONTAINER_ID.findall((PROC / str(pid) / "cgroup").read_bytes()):
+                processes.setdefault(container_id.decode(), pid)
+    return processes
+
+
+def deleted_mounts(
+    engine: Engine, containers: t.Iterable[Json], processes: t.Mapping[str, int] | None = None
+) -> t.Iterator[tuple[Json, Json]]:
     """Yield each container with a mounted directory that was deleted on the host, even if that path exists again.
 
     A deleted file is left out: editors replace files, and the container can still use the old one.
+    The engine is asked for the process of a container that `processes` lacks.
     """
     for container in containers:
         mounts = list(_data_mounts(container))
         if not mounts:
             continue
         with contextlib.suppress(EngineError, OSError):  # it has just ended
-            process = _PROCESSES / str(inspect_container(engine, container)["State"]["Pid"])
+            pid = (processes or {}).get(container["Id"]) or inspect_container(engine, container)["State"]["Pid"]
+            process = PROC / str(pid)
             deleted = Mounts(process / "mountinfo").deleted_points()
             for mount in mounts:
                 target = Path(mount["Destination"])

@@ -96,7 +96,8 @@ def test_a_container_is_dead_only_if_neither_the_host_nor_the_engine_finds_its_p
 
     (tmp_path / "7").mkdir()
     (tmp_path / "7/cgroup").write_text(cgroup)
-    monkeypatch.setattr(symptoms, "_PROCESSES", tmp_path)
+    monkeypatch.setattr(symptoms, "PROC", tmp_path)
+    monkeypatch.setattr(task_mounts, "PROC", tmp_path)
     monkeypatch.setattr(symptoms, "_EXIT_SECONDS", 0)
     engine = mock.Mock(base_url="unix:///run/docker.sock", call=call)
     engine.containers.return_value = [container("a" * 64, "Up 1 minute")]

@@ -38,7 +38,7 @@ def test_the_disks_of_writers_are_remembered_until_the_node_is_back(tmp_path, mo
 
 
 def test_a_deleted_directory_is_reported_but_not_a_replaced_file(tmp_path, monkeypatch):
-    monkeypatch.setattr(task_mounts, "_PROCESSES", tmp_path)
+    monkeypatch.setattr(task_mounts, "PROC", tmp_path)
     for name in ("data", "deleted"):
         (tmp_path / "7/root" / name).mkdir(parents=True)
     (tmp_path / "7/root/config").touch()
@@ -53,3 +53,4 @@ def test_a_deleted_directory_is_reported_but_not_a_replaced_file(tmp_path, monke
     ]
     containers = [{"Id": state, "State": state, "Mounts": mounts} for state in ("running", "exited")]
     assert list(task_mounts.deleted_mounts(engine, containers)) == [(containers[0], mounts[0])]
+    assert list(task_mounts.deleted_mounts(None, containers, {"running": 7})) == [(containers[0], mounts[0])]

@@ -473,7 +473,12 @@ class BringBack:
         ]
         if problems and not self.swarm.policy.allow_empty:
             index = self._before_removal() if any(map(self._lacks_data, changes)) else 0
-            raise Refused(self.attempted, say.join("; ", problems), _DATA_REMEDY, lacks_data=index)
+            remedy = _DATA_REMEDY
+            if self.params["at"] and not index:
+                remedy += (
+                    ". If the data was moved since, choose a later point, whose constraints allow its present node"
+                )
+            raise Refused(self.attempted, say.join("; ", problems), remedy, lacks_data=index)
 
     def _lacks_data(self, change: ObjectChange) -> bool:
         """Whether a service cannot be placed, and all nodes are known to lack one of its volumes."""

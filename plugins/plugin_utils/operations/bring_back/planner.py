@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils import say
-from ....module_utils.engine.services.storage import LocalData
+from ....module_utils.engine.services.storage import TEMPLATE, LocalData
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.text import unquoted
 from ....module_utils.parsing.times import is_relative, parse_time
@@ -321,7 +321,7 @@ def _intent(found: BringBackResult, decided: RecreationPlan) -> str:
         sentences.append(f"Will stop {', '.join(stopped)}.")
     if decided.restored:
         paused = f", while {', '.join(found.data_users)} is stopped" if found.data_users else ""
-        sentences.append(f"Will first restore {', '.join(decided.restored)}{paused}.")
+        sentences.append(f"Will first restore {_without_templates(decided.restored)}{paused}.")
     if found.labels:
         sentences.append("Will put back labels of nodes.")
     if created:
@@ -364,10 +364,15 @@ def report(play: Play) -> Plan:
     return summary
 
 
+def _without_templates(sources: t.Iterable[str]) -> str:
+    """List volumes and paths by their real names."""
+    return ", ".join(source for source in sources if not TEMPLATE.search(source))
+
+
 def _verdict(play: Play, result: BringBackResult, prepared: BringBackResult) -> list[str]:
     """Say what was done. `prepared` has the services that were stopped and the labels that were put back."""
     restored = play.required("plan", RecreationPlan).restored
-    sentences = [f"Restored {', '.join(restored)}."] if restored else []
+    sentences = [f"Restored {_without_templates(restored)}."] if restored else []
     remarks = []
     sentences += [f"Stopped service {rival.name}." for rival in prepared.in_the_way if not rival.returns]
     sentences += [say.text(t"Put back the label {item.label} of {say.node(item.node)}.") for item in prepared.labels]

@@ -181,8 +181,8 @@ def _hidden_images(seen: Observation, hosts: t.Iterable[str]) -> str:
 
 
 def _is_overlooked(seen: Observation, service: ServiceInfo, problem: TaskProblem) -> bool:
-    """Whether Swarm overlooks a pending task: it last reported an unavailable node, although a node has capacity now."""
-    if problem.state != "pending" or "not available for new tasks" not in problem.error:
+    """Whether Swarm overlooks a pending task: it last found no available or matching node, although one has capacity now."""
+    if problem.state != "pending" or not re.search("not available for new tasks|scheduling constraints", problem.error):
         return False
     if re.search("port already in use|insufficient resources|missing plugin", problem.error):
         return False

@@ -162,6 +162,12 @@ def test_a_task_that_waits_although_its_node_is_back_is_replaced(drained, is_rep
     assert scene.remedy(UNAVAILABLE).endswith("--force db") is is_replaced
 
 
+@pytest.mark.parametrize(("wanted", "is_replaced"), [("w1", True), ("w9", False)])
+def test_a_task_that_waits_although_a_node_meets_its_constraints_again_is_replaced(wanted, is_replaced):
+    scene = Scene("w1", constraints=[f"node.hostname=={wanted}"]).start("")
+    assert scene.remedy(CONSTRAINTS).endswith("--force db") is is_replaced
+
+
 def test_an_overlap_with_a_network_of_the_node_names_both_networks():
     scene, error = Scene("w1"), "invalid pool request: Pool overlaps with other one on this address space"
     problem = cause(error, "rejected", ["id-w1"], ["n1", "n2"])

@@ -82,7 +82,7 @@ options:
     version_added: 1.1.0
   await_probation:
     description:
-      - IDs of services. The module first waits until the tasks that they run now are ten seconds old.
+      - IDs of services. The module first waits until the tasks that they run now are ten seconds old, or have passed a health check of their spec.
       - Unlike O(await_services), it does not wait for missing tasks. A worker waits for its own tasks only.
     type: list
     elements: str

@@ -215,6 +215,7 @@ class Task:
         memory: Reserved bytes.
         since: When it entered its state, by the clock of its node.
         constraints: The service's placement constraints when the task was created.
+        has_health_check: Whether its spec has one. Such a task is running only once the check has passed.
     """
 
     id: str
@@ -231,6 +232,7 @@ class Task:
     since: str = ""
     is_job: bool = False
     constraints: tuple[str, ...] = ()
+    has_health_check: bool = False
 
     @property
     def position(self) -> tuple[str, int | str]:
@@ -264,7 +266,14 @@ class Task:
             is_job="JobIteration" in task,
             since=status.get("Timestamp") or "",
             constraints=tuple((spec.get("Placement") or {}).get("Constraints") or ()),
+            has_health_check=has_health_check(spec),
         )
+
+
+def has_health_check(template: Json) -> bool:
+    """Whether a task template names a health check. One that only the image has is unknown to the managers."""
+    test = ((template.get("ContainerSpec") or {}).get("Healthcheck") or {}).get("Test") or ["NONE"]
+    return bool(test[0] != "NONE")
 
 
 def subnets_of(network: Json) -> list[str]:

@@ -17,7 +17,7 @@ from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE, BOOLEANS_T
 
 from ...encoding import Json
 from ...parsing.text import unquoted
-from ..model import is_job
+from ..model import has_health_check, is_job
 from .storage import BACKUP, mounts_of, writes_to_storage
 
 #: Service label that says whether the tasks are meant to end: `true` or `false`.
@@ -129,9 +129,9 @@ def _is_run_of_ofelia(spec: Json) -> bool:
 
 
 def _offers_a_service(spec: Json) -> bool:
-    test = (_container(spec).get("Healthcheck") or {}).get("Test") or ["NONE"]
     is_dumped = _label(spec, f"{BACKUP}.recipe") or _label(spec, f"{BACKUP}.dump")
-    return bool((spec.get("EndpointSpec") or {}).get("Ports") or test[0] != "NONE" or is_dumped)
+    has_ports = (spec.get("EndpointSpec") or {}).get("Ports")
+    return bool(has_ports or has_health_check(spec.get("TaskTemplate") or {}) or is_dumped)
 
 
 def _resembles_a_database(spec: Json) -> bool:

@@ -81,6 +81,11 @@ def is_on_probation(task: Task) -> bool:
     return not task.is_job and abs(seconds_since(task.since)) < PROBATION
 
 
+def is_unproven(task: Task) -> bool:
+    """Whether a running task may yet turn out not to work: it has only just started, and has passed no health check."""
+    return is_on_probation(task) and not task.has_health_check
+
+
 def has_just_crashed(tasks: t.Iterable[Task]) -> bool:
     """Whether a task of a service has only just replaced a failed one, so that its running proves nothing yet."""
     restarted = (group[0] for group in by_position(tasks) if len(group) > 1 and group[1].state == "failed")

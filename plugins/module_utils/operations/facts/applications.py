@@ -26,6 +26,7 @@ from ...engine.services.running_tasks import (
     desired_count,
     has_unfinished_update,
     is_on_probation,
+    is_unproven,
     running_tasks,
     with_true_counts,
 )
@@ -169,7 +170,7 @@ def await_services(
 
     def is_decided() -> bool:
         services = Services(engine, engine.nodes())
-        steady = [task for task in services.running if task.id not in ended and not is_on_probation(task)]
+        steady = [task for task in services.running if task.id not in ended and not is_unproven(task)]
         counts = collections.Counter(task.service_id for task in steady)
         awaited = [service for service in services.listed if service["ID"] in service_ids]
         histories = by_service(services.tasks)
@@ -194,12 +195,13 @@ def _was_just_rejected(task: Task) -> bool:
 
 
 def await_probation(engine: Engine, service_ids: t.Container[str], *, is_manager: bool) -> None:
-    """Wait until the tasks that these services run now have passed their probation. A worker knows only its own."""
+    """Wait until the tasks that these services run now have passed a health check or their probation. A worker knows only its own."""
     if is_manager:
         running = [task for task in engine.tasks() if task.service_id in service_ids and task.state == "running"]
-        starts = [int(seconds_of(task.since)) for task in running if not task.is_job]
+        starts = [int(seconds_of(task.since)) for task in running if is_unproven(task)]
     else:
         containers = [container for container in engine.containers() if service_of(container) in service_ids]
+        containers = [container for container in containers if not container.get("Status", "").endswith("(healthy)")]
         starts = [_start_of(engine, container["Id"]) for container in containers if container["State"] == "running"]
     remaining = max(starts, default=0) + PROBATION - time.time()
     if remaining > 0:

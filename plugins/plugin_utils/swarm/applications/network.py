@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import collections
+import math
 import typing as t
 
 from ....module_utils import say
 from ....module_utils.listing import abridged
+from ....module_utils.moment import seconds_of
 from ....module_utils.results.info import GOSSIP_PORT
 from ....module_utils.results.overlay import AbsentPeer, OverlayNetwork
 from ...framework.planning.host_info import HostInfos
@@ -297,10 +299,15 @@ def _unannounced_tasks(seen: Observation, views: Views) -> dict[str, list[View]]
     if facts is None:
         return {}
     wanted = {task.id for task in facts.history if task.desired == "running"}
-    steady = wanted.intersection(facts.running).difference(facts.on_probation)
+    running = wanted.intersection(facts.running)
+    steady = running.difference(facts.on_probation)
+    # No run waits for a task that has passed its health check. It is announced by the time that it runs.
+    healthy = {
+        task.id: seconds_of(task.since) for task in facts.history if task.has_health_check and task.id in running
+    }
     for view in views.all:
         for task in (task for network in view.overlay.networks for task in network.unannounced):
-            if task.id in steady:
+            if task.id in steady or healthy.get(task.id, math.inf) + 1 < view.overlay.checked_at:
                 found[task.service].append(view)
     return found
 

@@ -75,9 +75,9 @@ def unconfirmed(seen: Observation) -> list[str]:
 
 
 def on_probation(seen: Observation) -> list[Task]:
-    """Return the running tasks that have only just started."""
+    """Return the running tasks that have only just started, and have passed no health check."""
     new = set(seen.applications.on_probation if seen.applications else ())
-    return [task for task in seen.history if task.id in new]
+    return [task for task in seen.history if task.id in new and not task.has_health_check]
 
 
 def job_or_server_advice(seen: Observation, service_id: str) -> str:

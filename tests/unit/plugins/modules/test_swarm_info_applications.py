@@ -185,6 +185,16 @@ def test_the_inspection_can_wait_for_the_end_of_a_probation(swarm, monkeypatch, 
     assert bool(result["applications"]["on_probation"]) is (service == "id-other")
 
 
+@pytest.mark.parametrize(("test", "waits"), [(["CMD", "true"], False), (["NONE"], True), ([], True)])
+@pytest.mark.parametrize("option", ["await_probation", "await_services"])
+def test_a_task_that_has_passed_its_health_check_is_not_watched(swarm, monkeypatch, option, test, waits):
+    monkeypatch.setattr(time, "sleep", swarm.clock.pause)
+    swarm.add(3, 3)
+    swarm.tasks[0].setdefault("Spec", {})["ContainerSpec"] = {"Healthcheck": {"Test": test}}
+    swarm.info(gather=["applications"], settle_timeout=120, **{option: ["id-db"]})
+    assert (swarm.clock.now > swarm.began) is waits
+
+
 @pytest.mark.parametrize(
     ("expected", "age", "error", "waits"),
     [

@@ -11,6 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
 from ansible_collections.quorate.swarm.plugins.module_utils.engine.model import Task
+from ansible_collections.quorate.swarm.plugins.module_utils.moment import moment_text
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.swarms import swarms_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.health import planner as health
 from ansible_collections.quorate.swarm.plugins.plugin_utils.swarm.applications import network
@@ -205,6 +206,19 @@ def test_a_task_that_has_run_for_a_while_must_be_announced(
     history = [encode(Task.from_api({"ID": "t1", "NodeID": "id-w1", "DesiredState": desired}))]
     for host in ("m1", "m2", "m3"):
         facts = {"history": history, "running": running, "on_probation": on_probation}
+        infos[host]["applications"] = {"storage": {"hostname": host}, "local_tasks": [], **facts}
+    assert found(infos) == [("service_name_unresolved", "web")] * is_broken
+
+
+@pytest.mark.parametrize(("seconds_before_the_probe", "is_broken"), [(3, True), (0, False), (-3, False)])
+def test_a_task_that_has_passed_its_health_check_must_be_announced_at_once(seconds_before_the_probe, is_broken):
+    infos = converged()
+    infos["w1"]["overlay"]["networks"][1]["unannounced"] = [{"id": "t1", "service": "web"}]
+    since = moment_text(infos["w1"]["overlay"]["checked_at"] - seconds_before_the_probe)
+    spec = {"ContainerSpec": {"Healthcheck": {"Test": ["CMD", "true"]}}}
+    task = {"ID": "t1", "NodeID": "id-w1", "DesiredState": "running", "Spec": spec, "Status": {"Timestamp": since}}
+    for host in ("m1", "m2", "m3"):
+        facts = {"history": [encode(Task.from_api(task))], "running": ["t1"], "on_probation": ["t1"]}
         infos[host]["applications"] = {"storage": {"hostname": host}, "local_tasks": [], **facts}
     assert found(infos) == [("service_name_unresolved", "web")] * is_broken
 

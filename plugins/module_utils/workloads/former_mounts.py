@@ -24,6 +24,7 @@ from ..encoding import Json
 from ..engine.model import Task
 from ..engine.services import storage
 from ..engine.services.host_storage import DataCopy, HostStorage
+from ..engine.services.placement import ENDED
 from ..engine.services.running_tasks import by_service
 from ..engine.services.storage import LocalData
 from ..moment import moment_text, seconds_of
@@ -145,20 +146,21 @@ class MountHistory:
                         yield FormerMount(name, _target(mount), task.node_id, data.source, *state)
 
     def _with_stop(self, former: FormerMount) -> FormerMount:
-        """Note if the service was scaled to 0 since a record: it has lost all its tasks of then, although its history has room."""
+        """Note if the service was scaled to 0 since a record: that removes its tasks of then, and leaves the earlier ones."""
         service = self._services.get(former.service)
         if not service or "Replicated" not in service["Spec"]["Mode"] or "CreatedAt" not in service:
             return former
         tasks = self._histories[service["ID"]]
-        longest = max(collections.Counter(task.slot for task in tasks).values(), default=0)
+        then = seconds_of(former.until)
+        older = [task for task in tasks if seconds_of(task.created) <= then]
+        if not tasks or seconds_of(service["CreatedAt"]) > then:
+            return former
+        if not all(task.state in ENDED and 0 < seconds_of(task.since) < then for task in older):
+            return former
+        longest = max(collections.Counter(task.slot for task in tasks).values())
         limit = self._workloads.task_history_limit
-        first_task = min((seconds_of(task.created) for task in tasks), default=0)
-        has_lost_tasks = seconds_of(service["CreatedAt"]) <= seconds_of(former.until) < first_task
-        return (
-            dataclasses.replace(former, was_stopped=True)
-            if has_lost_tasks and (limit < 0 or longest < limit)
-            else former
-        )
+        may_be_pruned = not older and 0 <= limit <= longest  # a full history loses its oldest tasks
+        return former if may_be_pruned else dataclasses.replace(former, was_stopped=True)
 
     def _local_data(self, service: Json, mount: Json, task: Task) -> list[LocalData]:
         """Return what a mount means for a task: its data, or nothing if it is read-only, disposable or shared."""

@@ -254,3 +254,20 @@ def test_a_dropped_bind_mount_is_at_most_a_doubt_and_none_if_a_service_uses_a_pa
     workloads = Workloads([without_secrets(service) for service in services], [], [node])
     recorded = [FormerMount("web", "/var/www", "n1", "/srv/www", moment_text(START))]
     assert [left.migration.name for left in MountHistory(workloads, hosts, recorded).left()] == expected
+
+
+@pytest.mark.parametrize("earlier", [1, 4])
+@pytest.mark.parametrize(("was_scaled_down", "migration"), [(True, "POSSIBLE"), (False, "MISSED")])
+def test_a_stop_is_seen_beside_the_tasks_of_earlier_releases(site, earlier, was_scaled_down, migration):
+    """Scaling down removes the running task, and leaves the ended ones (moby/swarmkit replicated/slot.go)."""
+    for dummy in range(earlier):
+        site.deploy("a")
+    recorded = [FormerMount("db", "/data", "n1", "a", moment_text(site.now - 500), "db:16")]
+    site.deploy("b", FRESH)
+    site.service["PreviousSpec"] = site.service["Spec"]
+    for task, successor in zip(site.tasks, site.tasks[1:]):
+        task["Status"]["Timestamp"] = successor["CreatedAt"]
+    if was_scaled_down:
+        del site.tasks[-2], site.containers[-2]
+    del site.containers[:-1]
+    assert site.left(recorded) == [("a", migration)]

@@ -384,6 +384,8 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
         if (seconds or 0) < 0:
             yield f"schedule_{name} is negative", "Set it to a number of seconds"
     if by_cron:
+        if not host.has_cron:
+            yield f"cron is not installed on {host.name}", "Install it, or choose a schedule_host on which systemd runs"
         if not CRONTAB.fullmatch(options.cron):
             yield f"{options.cron!r} is not a five-field cron expression", "Set schedule_cron to one, such as 0 2 * * *"
     elif not host.has_systemd:

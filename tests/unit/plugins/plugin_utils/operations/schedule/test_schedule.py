@@ -80,6 +80,12 @@ def test_a_cron_job_takes_the_place_of_a_timer() -> None:
     assert ("units" in step, step["removes"]) == (False, ["timer"])
 
 
+def test_a_host_with_neither_systemd_nor_cron_is_refused_before_the_trial():
+    with pytest.raises(Refused, match="cron is not installed on m1"):
+        planned(systemd=False, crontab=False, phase=module.trial)
+    assert planned(crontab=False, phase=module.trial).steps["m1"].method == "systemd"
+
+
 def test_only_an_installation_has_a_trial() -> None:
     step = planned(phase=module.trial, systemd=False).steps["m1"]
     assert (step.method, step.directory, step.environment) == ("cron", "", ["ANSIBLE_FORKS=20"])

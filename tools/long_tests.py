@@ -43,7 +43,7 @@ SHARDS = {
     "databases": "database_recipes custom_dumps data_disaster controller_lost data_network",
     "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback revoked_access hand_made late_worker hold newer_engine",
     "addresses": "address move new_address",
-    "quorum": "recover runbook_steps recovery_options quorum* info_and_quorum realistic_recover_quorum realistic_restore",
+    "quorum": "recover no_election runbook_steps recovery_options quorum* info_and_quorum realistic_recover_quorum realistic_restore",
     "repair": "repair* drill*",
     "history": "accident* history last_good_state time_machine point_in_time bring_back* replay recreate_conflicts realistic_bring_back realistic_replay",
     "keys": "escrow* key_masking restore_mid_rotation rotate_unlock_key renew_trust raft_keys unlock realistic_health_and_keys",

@@ -82,6 +82,7 @@ _QUIET = ("copy", "start", "unlock", "check the copy", "write and verify the arc
 #: Steps of a recovery that are also those of a restore.
 _SHARED = (
     "look for other managers once more",
+    "remove the other managers",
     "force a new cluster",
     "wait for the leader",
     "compare",

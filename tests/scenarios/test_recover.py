@@ -38,8 +38,10 @@ def key_of(lab: Lab) -> dict[str, Any]:
     return {"swarm_unlock_keys": [lab.unlock_key]} if lab.unlock_key else {}
 
 
-def has_snapshot(host: Host) -> bool:
-    return host.run(f"ls {STATE}/raft/snap-v3-encrypted").stdout.strip() != ""
+def has_shortened_log(host: Host) -> bool:
+    """Whether it has a snapshot of more than the first entry."""
+    names = host.run(f"ls {STATE}/raft/snap-v3-encrypted").stdout.split()
+    return any(not name.endswith(f"-{1:016x}.snap") for name in names)
 
 
 def engine_is_up(host: Host) -> bool:
@@ -162,7 +164,7 @@ def test_a_majority_is_lost_for_good(
         assert spec["Dispatcher"]["HeartbeatPeriod"] == 5 * 10**9
         assert spec["Raft"] == raft_options
         if not variant.autolock:  # what seals a key makes a snapshot too
-            assert has_snapshot(leader) is (variant.engine == "20.10")
+            assert has_shortened_log(leader) is (variant.engine == "20.10")
         assert switch(leader) == ""
         assert len(leftovers(leader)) == 1
 

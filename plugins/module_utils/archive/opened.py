@@ -154,7 +154,13 @@ def _go_back(copy: Path, key: bytes | None, at: str, *, created: str | None) -> 
     if node_key.sealed:
         (copy / NODE_KEY).chmod(0o600)
         (copy / NODE_KEY).write_bytes(node_keys.open_node_key(node_key, key or b""))
-    return point, check_state(copy, decode=True)
+    facts = check_state(copy, decode=True)
+    # After a recovery the log names this manager as a raft member from its first entry on, so its node has to tell.
+    nodes = t.cast(RaftContents, facts.contents).of_kind("nodes")
+    if not any(node.id == facts.node_id and node.facts["role"] == "manager" for node in nodes):
+        cause = "the archived node was not a manager at that point"
+        raise Refused(f"go back to entry {point.index} of the raft log", cause, "Use the archive of another manager")
+    return point, facts
 
 
 def require_own_member(opened: OpenedArchive) -> None:

@@ -14,9 +14,12 @@ from pathlib import Path
 from ..errors import Refused
 from ..listing import mebibytes_text
 from .files import is_zeros
+from .system_calls import system_call
 
 #: Bytes that have to stay free on a disk of a running manager.
 MARGIN = 256 << 20
+_AT_FDCWD = -100
+_RENAME_EXCHANGE = 2
 
 
 def room(place: Path) -> int:
@@ -67,6 +70,11 @@ def replace_file(path: Path, content: bytes) -> None:
         os.fsync(file.fileno())
     os.replace(partial, path)
     sync_directory(path.parent)
+
+
+def exchange(one: Path, other: Path) -> None:
+    """Let two paths trade places in one step. Raises OSError where the file system cannot do that."""
+    system_call("renameat2", _AT_FDCWD, str(one), _AT_FDCWD, str(other), _RENAME_EXCHANGE)
 
 
 def sync_tree(top: Path) -> None:

@@ -8,11 +8,11 @@ The system call keeps the options, which may have a password, out of any command
 
 from __future__ import annotations
 
-import ctypes
 import functools
-import os
 import typing as t
 from pathlib import Path
+
+from .system_calls import system_call
 
 _CLONE_NEWNS = 0x20000
 _MS_REC = 0x4000
@@ -47,19 +47,11 @@ def mount(origin: str, point: Path, file_system: str, options: t.Iterable[str]) 
         else:
             flags &= ~flag
     _enter_own_namespace()
-    _call("mount", origin, str(point), file_system, flags, ",".join(own))
+    system_call("mount", origin, str(point), file_system, flags, ",".join(own))
 
 
 @functools.cache
 def _enter_own_namespace() -> None:
     """Enter a new mount namespace. With slave propagation it follows the host's unmounts, and keeps no mount busy."""
-    _call("unshare", _CLONE_NEWNS)
-    _call("mount", "none", "/", "", _MS_REC | _MS_SLAVE, "")
-
-
-def _call(name: str, *arguments: str | int) -> None:
-    converted = [
-        os.fsencode(argument) if isinstance(argument, str) else ctypes.c_ulong(argument) for argument in arguments
-    ]
-    if getattr(ctypes.CDLL(None, use_errno=True), name)(*converted):
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    system_call("unshare", _CLONE_NEWNS)
+    system_call("mount", "none", "/", "", _MS_REC | _MS_SLAVE, "")

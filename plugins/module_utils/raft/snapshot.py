@@ -20,7 +20,7 @@ from pathlib import Path
 from ..file_names import SNAPSHOTS
 from .crc32c import crc32c
 from .objects import messages_of
-from .protobuf import Region, head, message
+from .protobuf import ProtobufError, Region, head, message
 from .seal import RaftKeys
 from .wal import damage_error, locate_errors, names
 
@@ -39,6 +39,7 @@ class RaftSnapshot:
     term: int = 0
     index: int = 0
     sealed: tuple[int, int] = (0, 0)
+    metadata: bytes = b""
 
 
 def newest_snapshot(state_dir: Path, *, checksums: bool = True) -> RaftSnapshot:
@@ -75,22 +76,47 @@ def newest_snapshot_index(state_dir: Path) -> int:
     return max(snapshots(state_dir), default=0)
 
 
-def keep_one_member(snapshot: RaftSnapshot, raft_id: int) -> None:
-    """Rewrite a snapshot's metadata to list a single raft member. The encrypted store is unchanged."""
-    members = message((1, raft_id))
-    metadata = message((1, members), (2, snapshot.index), (3, snapshot.term))
-    with open(snapshot.path, "rb") as file:
-        sealed = Region.in_file(file, *snapshot.sealed)
-        _replace(snapshot.path, len(sealed), sealed.pieces(), metadata)
+def snapshot_name(term: int, index: int) -> str:
+    return f"{term:016x}-{index:016x}.snap"
 
 
-def reseal(snapshot: RaftSnapshot, keys: RaftKeys, change: t.Callable[[Region], t.Iterable[Region]]) -> None:
-    """Replace the content of a snapshot by the parts that `change` makes of it, under the same key."""
+def write_snapshot(snapshot: RaftSnapshot, keys: RaftKeys, plain: bytes, *, only_voter: int) -> None:
+    """Write a small new snapshot, for a raft group of one member."""
+    sealed = keys.seal(plain)
+    snapshot.path.parent.mkdir(mode=0o700, exist_ok=True)
+    _replace(snapshot.path, len(sealed), [sealed], _metadata(snapshot, only_voter))
+
+
+def reseal(
+    snapshot: RaftSnapshot, keys: RaftKeys, change: t.Callable[[Region], t.Iterable[Region]], *, only_voter: int = 0
+) -> None:
+    """Replace the content of a snapshot by the parts that `change` makes of it, under the same key.
+
+    With `only_voter`, its raft group has just the member with that raft ID.
+    """
     with open(snapshot.path, "rb") as file:
-        metadata = Region.in_file(file, 0, snapshot.path.stat().st_size).part(2).part(2).octets()
         plain, key = keys.open_with_key(Region.in_file(file, *snapshot.sealed))
         size, sealed = key.seal_parts(list(change(plain)))
-        _replace(snapshot.path, size, sealed, metadata)
+        _replace(snapshot.path, size, sealed, _metadata(snapshot, only_voter) if only_voter else snapshot.metadata)
+
+
+def with_members(plain: Region, change: t.Callable[[Region], bytes]) -> t.Iterator[Region]:
+    """Yield the parts of an api.Snapshot{membership=2, store=3} with a changed membership. The rest passes through unparsed."""
+    if 2 not in plain.last:
+        raise ProtobufError("it lists no managers")
+    for number, value in plain.fields():
+        if isinstance(value, int):
+            yield Region.of(message((number, value)))
+        elif number == 2:
+            yield Region.of(message((number, change(value))))
+        else:
+            yield Region.of(head(number, len(value)))
+            yield value
+
+
+def _metadata(snapshot: RaftSnapshot, voter: int) -> bytes:
+    changes: dict[int, list[int | bytes]] = {1: [message((1, voter))], 2: [snapshot.index], 3: [snapshot.term]}
+    return Region.of(snapshot.metadata).replaced(changes)
 
 
 def _replace(path: Path, size: int, sealed: t.Iterable[bytes], metadata: bytes) -> None:
@@ -126,8 +152,9 @@ def checked_snapshot(path: Path, *, checksums: bool = True) -> RaftSnapshot:
         metadata = data.part(2)
         index = metadata.integer(2)
         term = metadata.integer(3)
-    if path.name != f"{term:016x}-{index:016x}.snap":
+        found = RaftSnapshot(path, term, index, (sealed.begin, sealed.end), metadata.octets())
+    if path.name != snapshot_name(term, index):
         raise damage_error(
             path, f"it is a snapshot of term {term} and index {index}, which does not match its file name"
         )
-    return RaftSnapshot(path, term, index, (sealed.begin, sealed.end))
+    return found

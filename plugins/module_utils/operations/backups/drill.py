@@ -24,7 +24,7 @@ from ...engine.private import PrivateEngine
 from ...errors import EngineError, Unreachable, Unsettled, WrongKey
 from ...file_names import DOCKER_STATE, NODE_KEY
 from ...host.critical import Steps
-from ...raft.editor.cut import forget_others
+from ...raft.editor.members import remove_other_members
 from ...raft.store import RaftContents
 from ...results.backup_info import DrillResult
 from ...results.forced_cluster import TakenOver
@@ -32,6 +32,7 @@ from ...results.steps import steps_taken
 from ...state.directory import StateDir
 from ...state.facts import StateFacts
 from ...state.node_keys import parse_node_key, raft_keys, unlock_key_text
+from ...state.relocation import raft_address
 from ...wait import wait_for
 from ..recovery.lone_manager import LoneManager, other_managers
 
@@ -110,7 +111,8 @@ class Drill:
             else:
                 self._name_local_address()
             self._lone.open_key(self._copy, facts)
-            forget_others(self._copy, raft_keys(parse_node_key((self._copy / NODE_KEY).read_bytes())))
+            keys = raft_keys(parse_node_key((self._copy / NODE_KEY).read_bytes()))
+            remove_other_members(self._copy, keys, raft_address(facts))
             os.rename(self._copy, private.state)
             with self._steps.step("start"):
                 private.start()

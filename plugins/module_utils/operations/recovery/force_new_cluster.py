@@ -65,6 +65,7 @@ from ..workloads.hold import hold
 from . import grace_period, settings_file
 from .changed_settings import change_settings_temporarily, put_back
 from .lone_manager import LoneManager, other_managers
+from .no_election import UNKNOWN_ENGINE, leave_alone
 from .park import ParkingPlan
 from .revocation import Revocation, remove_expelled_nodes
 from .unpark import Unpark
@@ -445,6 +446,8 @@ class ForceNewCluster:
             if not is_outside:
                 self.lone.leads_alone(facts)  # refuses a living quorum, which must not meet an edited log
             self._park(is_loaded=not is_outside, revokes=not self.revocation.is_empty)
+            if is_outside:
+                self._spare_the_election(facts)
         result = self.lone.take_over(facts)
         self.revocation.verify(self.engine, t.cast(RaftContents, facts.contents).cluster.join_tokens.values())
         if self.parking is not None:
@@ -458,6 +461,13 @@ class ForceNewCluster:
             with self.steps.step("shorten the raft log"):
                 self._shorten_log()
         return result
+
+    def _spare_the_election(self, facts: StateFacts) -> None:
+        """Remove the other managers from the raft store, where the engine would do it and then wait for an election."""
+        if version_tuple(self.engine.version()["Version"]) < UNKNOWN_ENGINE:
+            with self.steps.step("remove the other managers"):
+                address = self.relocation.address if self.relocation else raft_address(facts)
+                leave_alone(self.state.path, self.copy.with_name("alone"), self._raft_keys(self.state.path), address)
 
     def _report_unknown_key(self) -> None:
         """Warn if the manager will need an unlock key that this run was not given."""

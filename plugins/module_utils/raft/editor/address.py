@@ -11,17 +11,15 @@ member (moby/swarmkit manager/state/raft/raft.go, applyUpdateNode()), and a mana
 from __future__ import annotations
 
 import contextlib
-import os
-import typing as t
 from pathlib import Path
 
 from ...errors import BadArchive
 from .. import wal
-from ..protobuf import ProtobufError, Region, head, message
+from ..protobuf import Region
 from ..seal import DecryptionFailed, RaftKeys
-from ..snapshot import checked_snapshot, newest_snapshot_index, reseal, snapshots
+from ..snapshot import checked_snapshot, newest_snapshot_index, reseal, snapshots, with_members
 from ..store import MEMBERS, RaftMember
-from .segments import Content, metadata_of, segment_name, write_segment
+from .segments import Content, LogRewrite, metadata_of
 
 
 def change_address(state_dir: Path, keys: RaftKeys, address: str) -> None:
@@ -36,12 +34,13 @@ def change_address(state_dir: Path, keys: RaftKeys, address: str) -> None:
     newest = newest_snapshot_index(state_dir)
     needed = wal.segments_from(state_dir, newest)
     rewrite = _Rewrite(keys, RaftMember.of(Region.of(metadata_of(needed[0]))).raft_id, address)
+    log = LogRewrite(rewrite.record)
     try:
-        rewrite.rewrite_segments(wal.segments_from(state_dir, None)[: -len(needed)], ends_log=False)
+        log.rewrite(wal.segments_from(state_dir, None)[: -len(needed)], ends_log=False)
     except BadArchive:
         _drop_history(state_dir, before=needed[0])
-        rewrite.begin_log()
-    rewrite.rewrite_segments(needed, ends_log=True)
+        log = LogRewrite(rewrite.record)
+    log.rewrite(needed, ends_log=True)
     for index, path in snapshots(state_dir).items():
         try:
             rewrite.rewrite_snapshot(path)
@@ -62,58 +61,18 @@ def _drop_history(state_dir: Path, *, before: wal.Segment) -> None:
 
 
 class _Rewrite:
-    """Rewrites the manager's address in the files of one store. Segments must come in order, because their checksums form a chain."""
+    """Rewrites the manager's address in the records and snapshots of one store."""
 
     def __init__(self, keys: RaftKeys, raft_id: int, address: str) -> None:
         self._keys = keys
         self._raft_id = raft_id
         self._address = address.encode()
-        self._hard_state = b""
-        self._last_index = 0
-        self.begin_log()
 
-    def begin_log(self) -> None:
-        """Treat the next segment as the first segment of the log."""
-        self._read_crc = self._written_crc = 0
-
-    def rewrite_segments(self, segments: t.Sequence[wal.Segment], *, ends_log: bool) -> None:
-        """Rewrite WAL segments with the new address, one at a time, so that the disk needs room for only one more."""
-        for segment in segments:
-            is_last = ends_log and segment is segments[-1]
-            written = segment.path.with_name("moved.tmp")
-            written.touch(mode=0o600)
-            self._last_index = segment.index - 1
-            with wal.locate_errors(segment.path):
-                content = self._content(segment, is_last=is_last)
-                self._written_crc = write_segment(written, content, self._written_crc, is_last=False)
-            written.replace(segment.path)
-            if is_last:
-                self._end_log(segment)
-
-    def _end_log(self, last: wal.Segment) -> None:
-        """Preallocate the last segment, or begin another one if a longer address has filled it."""
-        if last.path.stat().st_size < wal.SEGMENT_SIZE:
-            os.truncate(last.path, wal.SEGMENT_SIZE)
-            return
-        path = last.path.with_name(segment_name(last.sequence + 1, self._last_index + 1))
-        path.touch(mode=0o600)
-        write_segment(path, [(wal.METADATA, metadata_of(last)), (wal.HARD_STATE, self._hard_state)], self._written_crc)
-
-    def _content(self, segment: wal.Segment, *, is_last: bool) -> t.Iterator[Content]:
-        for record in wal.records(segment, crc=self._read_crc, is_last=is_last):
-            self._read_crc = record.crc
-            data = record.data
-            if record.type == wal.METADATA:
-                data = self._member(Region.of(data))
-            elif record.type == wal.ENTRY:
-                self._last_index = Region.of(data).integer(3)
-                data = self._entry(data)
-            elif record.type == wal.SNAPSHOT:
-                self._last_index = max(self._last_index, Region.of(data).integer(1))
-            elif record.type == wal.HARD_STATE:
-                self._hard_state = data
-            if record.type != wal.CRC:
-                yield record.type, data
+    def record(self, record: wal.Record) -> list[Content]:
+        """Return a record of the WAL with the new address."""
+        if record.type == wal.METADATA:
+            return [(record.type, self._member(Region.of(record.data)))]
+        return [(record.type, self._entry(record.data) if record.type == wal.ENTRY else record.data)]
 
     def _entry(self, data: bytes) -> bytes:
         """Put the new address into a raftpb.Entry{Type=1, Data=4}, which holds a sealed raftpb.ConfChange{node_id=3, context=4}."""
@@ -131,18 +90,8 @@ class _Rewrite:
 
     def rewrite_snapshot(self, path: Path) -> None:
         with wal.locate_errors(path, what="the store in it"):
-            reseal(checked_snapshot(path), self._keys, self._store)
+            reseal(checked_snapshot(path), self._keys, lambda plain: with_members(plain, self._members))
 
-    def _store(self, plain: Region) -> t.Iterator[Region]:
-        """Put the new address into an api.Snapshot{membership=2{members=1}, store=3}. The store passes through unparsed."""
-        if 2 not in plain.last:
-            raise ProtobufError("it lists no managers")
-        for number, value in plain.fields():
-            if isinstance(value, int):
-                yield Region.of(message((number, value)))
-            elif number == 2:
-                members = [self._member(member) for member in value.parts(1)]
-                yield Region.of(message((number, value.replaced({1: members}))))
-            else:
-                yield Region.of(head(number, len(value)))
-                yield value
+    def _members(self, membership: Region) -> bytes:
+        """Put the new address into an api.ClusterSnapshot{members=1}."""
+        return membership.replaced({1: [self._member(member) for member in membership.parts(1)]})

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Edit the raft log in a copy of a state directory: truncate it, append entries, or remove the other managers.
+"""Edit the raft log in a copy of a state directory: truncate it, or append entries.
 
 An engine loads its newest snapshot, and replays the committed log entries after it (docs/development/raft_store.md, Log and
 snapshots). So it can go back to the oldest snapshot that is kept, or to the beginning where the log still has that.
@@ -14,12 +14,10 @@ import typing as t
 from pathlib import Path
 
 from ...errors import Refused
-from ...file_names import WAL
 from ...host.disk import sync_directory, sync_tree
-from ..protobuf import Region, message
-from ..seal import RaftKeys
-from ..snapshot import keep_one_member, snapshots
-from ..store import CHANGES, MEMBERS, Log, RaftMember, RaftPosition, position
+from ..protobuf import message
+from ..snapshot import snapshots
+from ..store import CHANGES, Log, RaftPosition, position
 from ..wal import ENTRY, HARD_STATE, METADATA, SNAPSHOT, records, segments_from
 from .segments import metadata_of, segment_name, write_segment
 
@@ -112,35 +110,3 @@ def _append_after(state_dir: Path, found: RaftPosition, kept: int, added: t.Sequ
     sync_tree(last.path.parent)
     written.rename(last.path.with_name(segment_name(last.sequence + 1, found.last_index + 1)))
     sync_directory(last.path.parent)
-
-
-def forget_others(state_dir: Path, keys: RaftKeys) -> None:
-    """Remove the other managers from a copy, so that its own manager becomes the leader as soon as it starts.
-
-    A forced new cluster removes the others at the end of the log. Where that is long, the manager has to wait for an election
-    then, 10 to 20 seconds (docs/development/swarm_behaviour.md, Forced new cluster).
-
-    Only for a copy that no other manager will ever meet: it does not know that they were removed, and would listen to them.
-    """
-    log = Log(state_dir)
-    segments = segments_from(state_dir, log.snapshot.index)
-    metadata = metadata_of(segments[0])
-    own = RaftMember.of(Region.of(metadata)).raft_id
-
-    def content() -> t.Iterator[tuple[int, bytes]]:
-        yield METADATA, metadata
-        yield SNAPSHOT, message((1, log.snapshot.index), (2, log.snapshot.term))
-        for entry in log.entries():
-            data = entry.record.data
-            if entry.type == MEMBERS and keys.open(entry.sealed).integer(3) != own:
-                data = message((1, CHANGES), (2, entry.term), (3, entry.index), (4, keys.seal(b"")))
-            yield ENTRY, data
-        yield HARD_STATE, message((1, log.term), (2, 0), (3, log.commit_index))
-
-    written = state_dir / WAL / "written"
-    write_segment(written, content())
-    for segment in segments_from(state_dir, None):
-        segment.path.unlink()
-    written.rename(state_dir / WAL / segment_name(0, log.snapshot.index))
-    if log.snapshot.index:
-        keep_one_member(log.snapshot, own)

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import cut, forget_others, reach
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import cut, reach
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region
 from ansible_collections.quorate.swarm.plugins.module_utils.state import node_keys
@@ -74,14 +74,3 @@ def test_an_entry_out_of_reach_is_refused(tmp_path: Path) -> None:
     with pytest.raises(Refused, match=f"after the entries {position.snapshot_index} to .*Use an older archive"):
         cut(state.path, position.snapshot_index - 1)
     assert state.contents().position == position
-
-
-@pytest.mark.parametrize("name", real_states.names())
-def test_a_manager_forgets_the_others_and_nothing_else(name: str, tmp_path: Path) -> None:
-    state = real_states.lay_out(name, tmp_path)
-    before = state.contents()
-    forget_others(state.path, keys_of(state))
-    found = state.contents()
-    assert [member.node_id for member in found.members] == [before.position.node_id]
-    assert found.objects == before.objects
-    assert found.position.commit_index == before.position.commit_index

@@ -295,6 +295,7 @@ def test_a_swarm_is_restored_in_order(world: World, clock: Clock) -> None:
         "uncover the state",
         "look for other managers once more",
         "park services",
+        "remove the other managers",
         "force a new cluster",
         "wait for the leader",
         "compare",

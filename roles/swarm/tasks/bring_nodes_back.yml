@@ -20,6 +20,7 @@
   vars:
     __swarm_holding: "{{ __swarm_managers }}"
   when: __swarm_managers.holds | length > 0
+  run_once: "{{ not __swarm_managers.holds }}"
 
 - name: Join the new workers
   ansible.builtin.include_tasks: join.yml
@@ -29,12 +30,14 @@
     __swarm_may_be_held: "{{ __swarm_managers.may_be_held }}"
     __swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_managers.first_workers
+  run_once: "{{ not __swarm_managers.first_workers }}"
 
 - name: Start the services that need no further manager
   ansible.builtin.include_tasks: start_early.yml
   vars:
     __swarm_early_start: "{{ __swarm_managers.early_start }}"
   when: __swarm_managers.early_start is not none
+  run_once: "{{ __swarm_managers.early_start is none }}"
 
 - name: Join the managers
   ansible.builtin.include_tasks: join.yml
@@ -55,6 +58,7 @@
   loop_control:
     loop_var: __swarm_joiner
   when: inventory_hostname == __swarm_managers.through.host
+  run_once: "{{ not __swarm_delegates | default([]) }}"
 
 - name: Decide which nodes can reconnect by themselves
   quorate.swarm.swarm_plan:
@@ -68,12 +72,14 @@
   vars:
     __swarm_early_start: "{{ __swarm_wait.early_start }}"
   when: __swarm_wait.early_start is not none
+  run_once: "{{ __swarm_wait.early_start is none }}"
 
 - name: Point workers at the managers' new addresses
   ansible.builtin.include_tasks: reconnect.yml
   vars:
     __swarm_restarts: "{{ __swarm_wait }}"
   when: __swarm_wait.reconnect | length > 0
+  run_once: "{{ not __swarm_wait.reconnect }}"
 
 - name: "Wait up to {{ __swarm_wait.seconds }} s for {{ __swarm_wait.goal }}"
   # noqa name[template] -- the callback shows this name during the wait
@@ -86,6 +92,7 @@
   when:
     - inventory_hostname == __swarm_managers.through.host
     - __swarm_wait.awaited | length > 0
+  run_once: "{{ not __swarm_wait.awaited }}"
 
 - name: Decide which workers join
   quorate.swarm.swarm_plan:
@@ -108,6 +115,7 @@
   vars:
     __swarm_holding: "{{ __swarm_workers }}"
   when: __swarm_workers.holds | length > 0
+  run_once: "{{ not __swarm_workers.holds }}"
 
 - name: Join the workers
   ansible.builtin.include_tasks: join.yml
@@ -117,6 +125,7 @@
     __swarm_may_be_held: "{{ __swarm_workers.may_be_held }}"
     __swarm_through: "{{ __swarm_managers.through }}"
   when: inventory_hostname in __swarm_workers.joining
+  run_once: "{{ not __swarm_workers.joining }}"
 
 - name: Join the workers outside the play
   ansible.builtin.include_tasks: delegated/join.yml
@@ -128,6 +137,7 @@
   loop_control:
     loop_var: __swarm_joiner
   when: inventory_hostname == __swarm_managers.through.host
+  run_once: "{{ not __swarm_delegates | default([]) }}"
 
 - name: Remove the node entries of lost managers
   quorate.swarm.swarm_node:
@@ -140,6 +150,7 @@
     label: "{{ __swarm_node.name }}"
   ignore_errors: true # noqa ignore-errors -- the report has what is left
   when: inventory_hostname == __swarm_managers.through.host
+  run_once: "{{ not __swarm_managers.gone }}"
 
 - name: Release the tasks that were held when the quorum returned
   quorate.swarm.swarm_hold:
@@ -150,6 +161,7 @@
   when:
     - inventory_hostname == __swarm_managers.through.host
     - __swarm_workers.releases_tasks
+  run_once: "{{ not __swarm_workers.releases_tasks }}"
 
 - name: Reconnect the nodes to the overlay networks
   quorate.swarm.swarm_gossip:
@@ -161,10 +173,12 @@
 - name: Restart the workers that stay outside the gossip
   ansible.builtin.include_tasks: gossip.yml
   when: __swarm_peers.absent | default([]) | length > 0
+  run_once: "{{ not __swarm_peers.absent | default([]) }}"
 
 - name: Restore the data for which the swarm has not waited
   ansible.builtin.include_tasks: late_data.yml
   when: __swarm_late_data | default({}) | length > 0
+  run_once: "{{ not __swarm_late_data | default({}) }}"
 
 - name: Release parked services
   ansible.builtin.include_tasks: unpark.yml
@@ -187,7 +201,9 @@
   when:
     - inventory_hostname in __swarm_wake.start
     - not ansible_check_mode
+  run_once: "{{ not __swarm_wake.start }}"
 
 - name: Start the standalone containers of hosts outside the play
   ansible.builtin.include_tasks: delegated/ready.yml
   when: __swarm_delegates | default([]) | length > 0
+  run_once: "{{ not __swarm_delegates | default([]) }}"

@@ -14,6 +14,7 @@
 - name: List the storage of the hosts outside the play
   ansible.builtin.include_tasks: delegated/storage.yml
   when: __swarm_delegates | default([]) | length > 0
+  run_once: "{{ not __swarm_delegates | default([]) }}"
 
 - name: Collect the lists
   quorate.swarm.swarm_plan:

@@ -17,6 +17,7 @@
     __swarm_answer: "{{ __swarm_info }}"
     __swarm_look_for: "{{ __swarm_parked }}"
   when: __swarm_parked.found | default(false)
+  run_once: "{{ not __swarm_parked.found | default(false) }}"
 
 - name: Stop waiting for the data of volumes that may be empty
   quorate.swarm.swarm_data_arrival:
@@ -25,6 +26,7 @@
     - __swarm_parked.found | default(false)
     - not __swarm_awaits_data | bool
     - __swarm_storage.storage.guarded | default([]) | length > 0
+  run_once: "{{ not __swarm_parked.found | default(false) }}"
 
 - name: Start parked tasks on the nodes with their data, and release the services
   quorate.swarm.swarm_unpark:

@@ -14,6 +14,7 @@
   vars:
     __swarm_look_seconds: 0
   when: __swarm_delegates | default([]) | length > 0
+  run_once: "{{ not __swarm_delegates | default([]) }}"
 
 - name: Plan engine starts, unlocks and waits
   quorate.swarm.swarm_plan:
@@ -28,6 +29,7 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __swarm_wake.start
+  run_once: "{{ not __swarm_wake.start }}"
 
 - name: Unlock the manager
   quorate.swarm.swarm_unlock:
@@ -37,10 +39,12 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __swarm_wake.unlock
+  run_once: "{{ not __swarm_wake.unlock }}"
 
 - name: Start and unlock the hosts outside the play
   ansible.builtin.include_tasks: delegated/wake.yml
   when: __swarm_delegates | default([]) | length > 0
+  run_once: "{{ not __swarm_delegates | default([]) }}"
 
 - name: Hold the tasks with local data as soon as the quorum returns
   quorate.swarm.swarm_hold:
@@ -51,6 +55,7 @@
   when:
     - __swarm_wake.holds_tasks
     - inventory_hostname in __swarm_wake.ask
+  run_once: "{{ not __swarm_wake.holds_tasks }}"
 
 - name: "Wait up to {{ __swarm_wake.seconds }} s for {{ __swarm_wake.goal }}"
   # noqa name[template] -- the callback shows this name during the wait
@@ -66,3 +71,4 @@
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- likewise
   when: inventory_hostname in __swarm_wake.ask
+  run_once: "{{ not __swarm_wake.ask }}"

@@ -45,7 +45,7 @@ EXPECTED = {
     "restore": (
         "restore",
         CASES["restore"],
-        101,
+        102,
         {
             "archive_copy": 1,
             "archive_fetch": 1,
@@ -61,7 +61,7 @@ EXPECTED = {
     "restore with data": (
         "restore",
         restore_with_data,
-        111,
+        112,
         {
             "archive_copy": 1,
             "archive_fetch": 5,
@@ -80,8 +80,8 @@ EXPECTED = {
     "recover_quorum": (
         "recover_quorum",
         CASES["recover_quorum"],
-        76,
-        {"gossip": 1, "info": 13, "join_token_info": 1, "member": 2, "node": 2, "recover": 2},
+        77,
+        {"gossip": 1, "info": 13, "join_token_info": 1, "member": 2, "node": 2, "recover": 1},
     ),
     "restore_data": ("restore_data", CASES["restore_data"], 30, {"data_restore": 10, "data_services": 3, "info": 8}),
 }

@@ -50,7 +50,7 @@
   register: __recover_quorum_preview
   delegate_to: "{{ __recover_quorum_chosen.survivor | default(inventory_hostname, true) }}"
   run_once: true
-  when: __recover_quorum_chosen.survivor | length > 0
+  when: __recover_quorum_chosen.previews
 
 - name: Find out what remains to be done in a swarm with a quorum
   ansible.builtin.include_role:
@@ -106,6 +106,12 @@
       register: __recover_quorum_result
       delegate_to: "{{ __recover_quorum_plan.force_on | default(inventory_hostname, true) }}"
       run_once: true # so that a failure ends the run for all hosts
+
+    - name: Say that the swarm accepts writes
+      quorate.swarm.swarm_plan:
+        operation: recover_quorum
+        phase: writable
+      run_once: true
   always:
     - name: Start the engine of each other survivor again # fewer than a majority: they follow the recovered one
       quorate.swarm.swarm_engine:

@@ -122,6 +122,12 @@
       register: __restore_result
       when: __restore_plan.restore
 
+    - name: Say that the swarm accepts writes
+      quorate.swarm.swarm_plan:
+        operation: restore
+        phase: writable
+      when: __restore_plan.restore and not ansible_check_mode
+
     - name: Clean up after an earlier run that a power failure interrupted
       quorate.swarm.swarm_recover:
         settle_timeout: 10

@@ -34,7 +34,7 @@ from ...swarm.recovery.gossip import MAY_RESTART
 from ...swarm.recovery.host_plan import host_rows
 from ...swarm.recovery.joins import describe_joins, expected_joins
 from ...swarm.recovery.outage import moved_in_outage
-from ...swarm.recovery.phases import WakePlan, previewed_changes, rejoin_phases
+from ...swarm.recovery.phases import ACCEPTS_WRITES, WakePlan, previewed_changes, rejoin_phases
 from ...swarm.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED, final_view, report_rejoins
 from ...swarm.recovery.swarm_status import Baseline, recovery_verdict
 from .options import RecoverQuorumOptions
@@ -56,6 +56,7 @@ class SurvivorChoice(Plan):
 @dataclasses.dataclass(kw_only=True)
 class FirstChoice(SurvivorChoice):
     preview_on: str = ""  #: a manager with a quorum, if the plan must know what bringing the nodes back would change
+    previews: bool = False  #: whether the survivor is checked before the plan
     #: By host, what the inspection has found. A host whose engine was started or unlocked since is asked again.
     storage: dict[str, HostStorage] = dataclasses.field(default_factory=dict)
 
@@ -190,6 +191,9 @@ def choose(play: Play) -> FirstChoice:
     choice = FirstChoice(cluster_id=recovery.cluster_id, survivor=recovery.survivor, network=recovery.network)
     if recovery.with_quorum and play.needs_confirmation:
         choice.preview_on = recovery.through
+    # The recovery makes the same checks itself. They come earlier only if somebody decides, or an engine stops, before it.
+    is_immediate = recovery.force_on and not (play.needs_confirmation or recovery.stop or recovery.failures)
+    choice.previews = bool(recovery.survivor) and not is_immediate
     starts = play.required("wake", WakePlan)
     outdated = {*starts.start, *starts.unlock, *play.delegates}
     reported = parking.storage_of(play.everybody())
@@ -432,6 +436,19 @@ def stopped(play: Play) -> Plan:
     if failed:
         raise _refused(say.join("; ", failed))
     return Plan(lines=[detail(f"stopped: {', '.join(hosts)}")])
+
+
+@PLANNER.phase(required=["__recover_quorum_plan", "__recover_quorum_preview", "__recover_quorum_result"])
+def writable(play: Play) -> Plan:
+    """Say that the swarm works, and what follows for the applications if the plan has not said so."""
+    lines = [ACCEPTS_WRITES]
+    if play.outcome("preview", RecoverResult).value is None:
+        result = play.required("result", CompletedRecovery)
+        if result.moved_from:
+            survivor = play.required("plan", RecoveryPlan).survivor
+            lines.append(f"Changed the address of {survivor} from {result.moved_from} to {result.address}")
+        lines += parking.impact_lines(result.impact or (), result.staying or {})
+    return Plan(lines=lines)
 
 
 def expected_applications(play: Play) -> Expected:

@@ -37,7 +37,7 @@ from ...swarm.health.queries import unmet_expectations
 from ...swarm.nodes import joining
 from ...swarm.recovery import parking
 from ...swarm.recovery.gossip import MAY_RESTART
-from ...swarm.recovery.phases import previewed_changes, rejoin_phases
+from ...swarm.recovery.phases import ACCEPTS_WRITES, previewed_changes, rejoin_phases
 from ...swarm.recovery.rejoin_report import REJOIN_OPTIONAL, REJOIN_REQUIRED
 from . import replacements
 from .admission import add_admission
@@ -83,6 +83,12 @@ _SET_HOST = "To choose the first manager, add " + say.options({"restore_host": "
 def mark(play: Play) -> Plan:
     """Return an empty plan, whose timestamp starts a phase of the timeline."""
     return Plan()
+
+
+@PLANNER.phase()
+def writable(play: Play) -> Plan:
+    """Say that the swarm works, before its other nodes are brought back."""
+    return Plan(lines=[ACCEPTS_WRITES])
 
 
 @PLANNER.phase(required=["__restore_info"], compared=["repository"])

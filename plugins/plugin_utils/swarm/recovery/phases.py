@@ -15,6 +15,8 @@ from ...framework.planning.timeline import Phase
 from ..nodes.node_changes import NodeRef
 from ..nodes.steps import HeldNode, JoinStep
 
+ACCEPTS_WRITES = "The swarm accepts writes again."
+
 
 @dataclasses.dataclass(kw_only=True)
 class WakePlan(Plan):

@@ -44,8 +44,10 @@ def main() -> None:
         "--against",
         type=Path,
         metavar="PATH",
-        help="the collections path of another build, for outage, used_swarm, small_volumes, data_nodes, data_repeat and data_volumes",
+        help="the collections path of another build, for every_playbook, outage, used_swarm, small_volumes, data_nodes, data_repeat and data_volumes",
     )
+    parser.add_argument("--only", nargs="+", default=(), metavar="NAME", help="playbooks and swarms of every_playbook")
+    parser.add_argument("--tasks", action="store_true", help="print the seconds of each task of every_playbook")
     options = parser.parse_args()
     if options.megabytes < 1 or options.files < 10:
         parser.error("the data figures need at least 1 megabyte and 10 files")
@@ -55,6 +57,7 @@ def main() -> None:
     engine = engine_under_test()
     missed = []
     with Bench(engine, megabytes=options.megabytes, files=options.files) as bench:
+        bench.only, bench.prints_tasks = options.only, options.tasks
         if options.against:
             bench.builds["other build"] = options.against.resolve()
         for name in [name for name in FIGURES if not wanted or name in wanted]:

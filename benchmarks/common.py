@@ -46,6 +46,7 @@ FIGURES = (
     "recovery",
     "applications_answer",
     "outage",
+    "every_playbook",
     "repair",
     "restore_anywhere",
     *DATA_FIGURES,
@@ -173,11 +174,15 @@ def sent_module(lab: Lab, host: Host, name: str, build: Path = ROOT / "build", /
 
 
 def playbook(
-    inventory: Path, name: str, variables: Mapping[str, Any], environment: Mapping[str, str] | None = None
+    inventory: Path,
+    name: str,
+    variables: Mapping[str, Any],
+    environment: Mapping[str, str] | None = None,
+    arguments: Sequence[str] = (),
 ) -> float:
     """Run a playbook of the collection, or that with this path, as an operator does, and return its seconds."""
     play = name if name.endswith(".yml") else f"quorate.swarm.{name}"
-    command = [tool("ansible-playbook"), "-i", str(inventory), play, "-e", json.dumps(variables)]
+    command = [tool("ansible-playbook"), "-i", str(inventory), play, "-e", json.dumps(variables), *arguments]
     began = time.monotonic()
     execute(command, {**environment_of_ansible(), **(environment or {})})
     return time.monotonic() - began
@@ -243,6 +248,9 @@ class Bench:
         self.files = files
         #: The collections path of each build that a figure may compare.
         self.builds = {THIS_BUILD: ROOT / "build"}
+        #: The parts of a figure that are measured; all if it is empty.
+        self.only: Sequence[str] = ()
+        self.prints_tasks = False
         #: Megabytes that backups have taken at most, by the size of the state.
         self.peaks: dict[str, list[float]] = {}
         self._stack = ExitStack()

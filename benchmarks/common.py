@@ -43,6 +43,7 @@ FIGURES = (
     "small_volumes",
     "fleet",
     "many_swarms",
+    "first_write",
     "recovery",
     "applications_answer",
     "outage",

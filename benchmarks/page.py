@@ -18,7 +18,7 @@ from typing import Any
 sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
 
-from common import RESULTS, ROOT, Series  # noqa: E402
+from common import RESULTS, ROOT, THIS_BUILD, Series  # noqa: E402
 from published import BASELINES, CLAIMS, EARLIER_BUILDS, METHODS, Claim  # noqa: E402
 
 PAGE = ROOT / "benchmarks" / "results.md"
@@ -26,7 +26,7 @@ README = ROOT / "README.md"
 README_TABLE = re.compile(r"(?m)^\| operation \| this collection \|.*\n(?:\|.*\n)+")
 INTRODUCTION = """# Benchmarks
 
-The controller and all hosts share one machine with two CPUs, so network latency and separate disks are not covered. The collection and
+The controller and all hosts share one machine with two CPUs, so separate disks are not covered, and latency only where stated. The collection and
 its baseline alternate in one run. Compare the two figures of a row, not figures of different rows: the processor differs between runs.
 Figures are medians of wall time unless stated otherwise. A ratio is followed by its range over the rounds.
 
@@ -116,6 +116,19 @@ def rows_of(claims: Iterable[tuple[Claim, Series]]) -> Iterator[Sequence[str]]:
         above = values
 
 
+def playbook_table(result: Mapping[str, Any]) -> str:
+    """The seconds of each playbook on each swarm that was measured, and its ratio to the earlier build on the small one."""
+    found = {tuple(series.case.split(", ")): series for series in series_of(result)}
+    swarms = list(dict.fromkeys(swarm for dummy, swarm in found))
+    rows = []
+    for name in sorted({name for name, dummy in found}):
+        seconds = [median_of(found[name, swarm], THIS_BUILD) if (name, swarm) in found else "" for swarm in swarms]
+        small = found.get((name, "small"))
+        ratio = ratio_of(small, THIS_BUILD) if small and small.baseline != THIS_BUILD else ""
+        rows.append((f"`{name}`", *seconds, ratio))
+    return table(("playbook", *swarms, "small / previous release"), rows)
+
+
 def page(results: Results) -> str:
     claims, parts = list(measured_claims(results)), [INTRODUCTION]
     release = newest_release(results)
@@ -126,6 +139,8 @@ def page(results: Results) -> str:
         if rows:
             parts.append(f"## Measured {heading} {release}\n")
             parts.append(table(("case", "result", "baseline", "ratio", "method"), rows))
+    if "every_playbook" in results:
+        parts += ["## Every playbook\n", playbook_table(results["every_playbook"])]
     notes = [f"- {claim.label}: {claim.note}.\n" for claim, dummy in claims if claim.note]
     parts += ["## Where the time goes\n", "".join(notes)]
     parts += ["## Methods\n", "".join(method_of(name, results[name], release) for name in METHODS if name in results)]

@@ -40,6 +40,7 @@ BASELINES = {
     "64 MB": "64 MB of state",
     "a tenth": "a tenth of the data",
     "an empty log": "an empty log",
+    "bare command": "`docker swarm init --force-new-cluster`",
     "builtin modules": "Docker's steps as a playbook of builtin modules",
     "alone": "the small service alone",
     "by hand": "`docker node ls && docker service ls`",
@@ -94,6 +95,13 @@ CLAIMS = (
     Claim("`backup`, memory, 500 MB", "memory", "500 MB"),
     Claim("Archive verification, 500 MB", "verification", "level raft", "^500 MB"),
     Claim("Raft store", "raft_store", "every record", "^300 .* snapshot"),
+    Claim("`recover_quorum`, until the first write", "first_write", "a task that ends at once"),
+    Claim(
+        "The same, with a task that ignores SIGTERM",
+        "first_write",
+        "a task that ignores SIGTERM",
+        note="the recovery restarts the survivor's engine, which gives that task 10 s. Docker's command restarts nothing",
+    ),
     Claim(
         "`restore`, three managers lost",
         "recovery",
@@ -278,6 +286,10 @@ METHODS = {
     "memory": "Peak of the module, which decrypts the snapshot in pieces. In one piece, with PyNaCl's `SecretBox`, it was 2,062 MB.",
     "verification": "CPU time at level `raft`, without `crc32c`.",
     "raft_store": "CPU time to decrypt a snapshot of 120 MB.",
+    "first_write": "Two of three managers have lost power, with 400 kB of raft log. The survivor runs one task.",
+    "every_playbook": "Three autolocked managers and two workers with four services. Each playbook has real work, which "
+    "`benchmarks/tour.py` prepares. The large swarm has ten times the services and volumes, and the distant one 50 ms of "
+    "round trip from the controller.",
     "recovery": "Until three managers are reachable, without autolock. Baseline: Docker's documented procedure as a "
     "script. The log is what was written since the last raft snapshot.",
     "applications_answer": "The only manager is lost, and two workers survive. While the restore runs, the task on each node is "

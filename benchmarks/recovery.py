@@ -99,9 +99,10 @@ class Lost:
         self.tasks: dict[str, list[dict[str, float]]] = {"restore": [], "recover_quorum": []}
         self.names = list(lab.hosts)
         archives = directory / "archives"
-        variables = {"backup_hosts": ["m2"], "backup_method": "cold", "swarm_copies": str(archives)}
+        plain = {"directory": str(archives), "encrypt": False}  # the script cannot decrypt
+        variables = {"backup_hosts": ["m2"], "backup_method": "cold", "swarm_copies": [plain]}
         playbook(self.inventory, "backup", variables)
-        (self.archive,) = archives.glob("*.tar.gz.age")
+        (self.archive,) = archives.glob("*.tar.gz")
 
     def lose(self, first: str, *, all_of_them: bool, used: bool = False) -> list[Host]:
         """Lose all managers, or all but *first*, get fresh hosts in their place, and return all, *first* first.

@@ -1890,6 +1890,8 @@ releases:
           it. For a standalone container, the refusal has the command that stops it.
         - bring_back - print one command for everything that is left out of a stack.
         - drain_managers - move no task to a manager that is drained next.
+        - health - a task that Swarm overlooks after a node label was put back gets
+          a remedy that replaces it.
         - health - do not announce a leader election while waiting to repeat a port
           test.
         - health - report a manager that advertises loopback or a Docker bridge as
@@ -1924,6 +1926,7 @@ releases:
           an image again after a power cut.
         - restore_data - do not advise to recreate a removed service if a newer one
           writes to its data.
+        - schedule - a host with neither systemd nor cron is refused with the cause.
         - schedule - the remedy of a failed trial offers ``schedule_directory``, and
           no longer replaces ``schedule_arguments``.
         - schedule - the trial of ``backup_data`` accepts a repository that only the
@@ -1933,6 +1936,8 @@ releases:
         - swarm_info - ``await_services`` knows all errors of a missing image, and
           no longer waits for its timeout.
       minor_changes:
+        - A new task whose service has a health check is no longer watched for ten
+          seconds after that check has passed.
         - A restic repository in ``swarm_copies`` or ``swarm_archive_restic`` needs
           no password of its own. The controller then opens it with ``swarm_backup_password``.
         - Plain and encrypted archives in one directory share their retention.
@@ -1940,6 +1945,9 @@ releases:
           an example.
         - The summary callback prints the name of a finished step as it is, not in
           the past tense.
+        - '``recover_quorum``, ``restore`` and ``repair`` no longer wait 10 to 20
+          seconds for an election after they have forced a new cluster. The first
+          two say at once when the swarm accepts writes again.'
         - backup - moves earlier archives from ``swarm_backup_former_passwords`` to
           the current password.
         - backup - the verdict counts the services whose volumes it has not stored.
@@ -2025,6 +2033,7 @@ releases:
       - revoked-stays-revoked.yml
       - short-manual.yml
       - silent-hosts.yml
+      - speed.yml
       - staying_tasks.yml
       - stores.yml
       - typed-messages.yml

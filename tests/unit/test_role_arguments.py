@@ -265,3 +265,10 @@ def test_what_a_plan_hands_over_is_documented_and_the_run_fails_afterwards(role:
 def test_the_operations_of_a_workflow_hand_something_over() -> None:
     handing = {role for role in ROLES if stats_of(role)} | plans_with_stats()
     assert handing >= {"backup", "health", "recover_quorum", "report", "restore", "rotate_unlock_key", "verify_backup"}
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_a_throttle_is_not_defeated_by_run_once(role):
+    """Ansible ignores the throttle for the first host if run_once is a template, whatever its value."""
+    tasks = [task for content in task_files_of(role) for task in tasks_of(content)]
+    assert [task["name"] for task in tasks if "throttle" in task and isinstance(task.get("run_once"), str)] == []

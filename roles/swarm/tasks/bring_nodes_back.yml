@@ -201,7 +201,6 @@
   when:
     - inventory_hostname in __swarm_wake.start
     - not ansible_check_mode
-  run_once: "{{ not __swarm_wake.start }}"
 
 - name: Start the standalone containers of hosts outside the play
   ansible.builtin.include_tasks: delegated/ready.yml

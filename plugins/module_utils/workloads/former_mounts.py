@@ -157,9 +157,9 @@ class MountHistory:
             return former
         if not all(task.state in ENDED and 0 < seconds_of(task.since) < then for task in older):
             return former
-        longest = max(collections.Counter(task.slot for task in tasks).values())
         limit = self._workloads.task_history_limit
-        may_be_pruned = not older and 0 <= limit <= longest  # a full history loses its oldest tasks
+        full = {slot for slot, count in collections.Counter(task.slot for task in tasks).items() if 0 <= limit <= count}
+        may_be_pruned = full - {task.slot for task in older}  # a full slot loses its oldest tasks
         return former if may_be_pruned else dataclasses.replace(former, was_stopped=True)
 
     def _local_data(self, service: Json, mount: Json, task: Task) -> list[LocalData]:

@@ -27,7 +27,9 @@ DEFAULT_ROUNDS = 5
 DOCKER = "bare command"
 TASKS = {"a task that ends at once": "--init", "a task that ignores SIGTERM": ""}
 _FILL = "for number in $(seq 40); do head -c 10000 /dev/urandom | docker config create fill$number -; done"
-_CREATE = "docker service create --quiet --no-resolve-image --name db --constraint node.hostname==m1 --mount src=db,dst=/d"
+_CREATE = (
+    "docker service create --quiet --no-resolve-image --name db --constraint node.hostname==m1 --mount src=db,dst=/d"
+)
 _probes = itertools.count()
 
 

@@ -60,6 +60,18 @@ def by_dockers_command(survivor):
     return found
 
 
+def join(lab, name, *, through):
+    """Returns a new manager once it answers, which it does only after it has caught up."""
+    wanted = {*managers(through), name}
+    fresh = lab.add(name)
+    token = through.docker("swarm", "join-token", "-q", "manager").strip()
+    body = {"ListenAddr": "0.0.0.0:2377", "RemoteAddrs": [through.address], "JoinToken": token}
+    with suppress(OSError):
+        fresh.api("POST", "/swarm/join", {**body, "AdvertiseAddr": fresh.address}, timeout=120)
+    wait_until(lambda: managers(fresh) == wanted, timeout=240, what="a new manager")
+    return fresh
+
+
 @pytest.mark.parametrize(
     ("version", "log", "autolock"),
     [
@@ -111,12 +123,7 @@ def test_the_swarm_equals_dockers_and_takes_managers(lab_factory, module, versio
         assert objects(survivor) == expected
         assert nodes in (None, node_specs(survivor))
 
-        fresh = lab.add("m4")
-        token = survivor.docker("swarm", "join-token", "-q", "manager").strip()
-        body = {"ListenAddr": "0.0.0.0:2377", "RemoteAddrs": [survivor.address], "JoinToken": token}
-        with suppress(OSError):
-            fresh.api("POST", "/swarm/join", {**body, "AdvertiseAddr": fresh.address}, timeout=120)
-        wait_until(lambda: managers(fresh) == {survivor.name, "m4"}, timeout=240, what="a new manager")
+        fresh = join(lab, "m4", through=survivor)
         returning.start()
         if autolock:
             unlock(returning, lab.unlock_key)
@@ -127,3 +134,6 @@ def test_the_swarm_equals_dockers_and_takes_managers(lab_factory, module, versio
         survivor.kill()  # requests go to the leader, so only now do the others answer from their own stores
         wait_until(lambda: managers(fresh) == wanted - {survivor.name}, timeout=120, what="another leader")
         assert objects(fresh) == expected
+        if log == "young":  # it gets a snapshot whose only member is gone
+            fresh.docker("node", "demote", survivor.name)
+            join(lab, "m5", through=fresh)

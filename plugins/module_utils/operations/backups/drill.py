@@ -112,7 +112,7 @@ class Drill:
                 self._name_local_address()
             self._lone.open_key(self._copy, facts)
             keys = raft_keys(parse_node_key((self._copy / NODE_KEY).read_bytes()))
-            remove_other_members(self._copy, keys, raft_address(facts))
+            remove_other_members(self._copy, keys, raft_address(facts), is_joined=False)
             os.rename(self._copy, private.state)
             with self._steps.step("start"):
                 private.start()

@@ -25,7 +25,7 @@ def leave_alone(state_dir: Path, scratch: Path, keys: RaftKeys, address: str) ->
     """Make the manager of a state directory the only member of its raft store, in one step or not at all.
 
     The store is edited in `scratch`, a new folder on the same file system, and verified there. If the store is of an
-    unknown kind, the disk is full, or the file system cannot exchange folders, the engine gets the store unchanged.
+    unsuited kind, the disk is full, or the file system cannot exchange folders, the engine gets the store unchanged.
     """
     try:
         scratch.mkdir(mode=0o700)

@@ -276,7 +276,7 @@ class Restore(ForceNewCluster):
     def _likeness(self) -> StoreRelation:
         """Compare the raft store of this host with the one from the archive.
 
-        After a power cut during a restore, they are equal apart from offline edits.
+        After a power cut before the other managers were removed, they are equal apart from offline edits.
 
         Without a quorum an engine may vote, but appends nothing to the log.
         """

@@ -9,6 +9,7 @@ snapshots). So it can go back to the oldest snapshot that is kept, or to the beg
 
 from __future__ import annotations
 
+import itertools
 import os
 import typing as t
 from pathlib import Path
@@ -26,6 +27,8 @@ def reach(state_dir: Path) -> tuple[int, int]:
     """Return the range of indexes at which the log can be truncated: from the oldest usable start to the commit index."""
     last = position(state_dir).commit_index
     is_whole = segments_from(state_dir, None)[0].index == 0
+    if is_whole:  # a manager that has joined from a snapshot gives its first segment the same name
+        is_whole = any(entry.index == 1 for entry in itertools.islice(Log(state_dir, whole=True).entries(), 1))
     return 0 if is_whole else min(snapshots(state_dir)), last
 
 

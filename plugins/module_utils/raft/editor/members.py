@@ -11,6 +11,7 @@ later change of members becomes an empty entry. No object is rewritten, so the e
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 from pathlib import Path
 
@@ -27,9 +28,12 @@ _ADD = 0
 _KNOWN_CHANGES = (_ADD, 1, 2)
 #: Fields of a raftpb.ConfState that SwarmKit fills: voters, and auto_leave, which is always written.
 _KNOWN_CONF_STATE = {1, 5}
+#: The bytes of log that may get a first snapshot. A joining manager forgets the members that a snapshot lacks, and so cannot
+#: answer a later leader before it reaches the entry that adds it. A leader sends 16 MB unanswered (raft.go, DefaultNodeConfig()).
+_LONGEST_YOUNG_LOG = 8 << 20
 
 
-def remove_other_members(state_dir: Path, keys: RaftKeys, address: str) -> bool:
+def remove_other_members(state_dir: Path, keys: RaftKeys, address: str, *, is_joined: bool = True) -> bool:
     """Remove all other managers from the raft store of a copy. Its engine will reject them, as after a forced new cluster.
 
     A store without a snapshot gets one of its first entry, which has no objects, so the log keeps its whole history.
@@ -39,6 +43,7 @@ def remove_other_members(state_dir: Path, keys: RaftKeys, address: str) -> bool:
         state_dir: The copy. No engine runs on it.
         keys: The keys of its raft store.
         address: The raft address of its manager, `IP:port`.
+        is_joined: Whether managers may join it later. If so, a long log without a snapshot stays as it is.
 
     Returns: whether it was done. A store with anything that SwarmKit is not known to write stays as it is.
 
@@ -48,6 +53,8 @@ def remove_other_members(state_dir: Path, keys: RaftKeys, address: str) -> bool:
     log = Log(state_dir)
     mentioned = _mentioned_members(log, keys)
     if mentioned is None:
+        return False
+    if is_joined and not log.snapshot.index and _is_long(state_dir):
         return False
     segments = wal.segments_from(state_dir, log.snapshot.index)
     own = Region.of(metadata_of(segments[0])).replaced({3: [address.encode()]})
@@ -77,6 +84,11 @@ def remove_other_members(state_dir: Path, keys: RaftKeys, address: str) -> bool:
 
     LogRewrite(change).rewrite(segments, ends_log=True)
     return True
+
+
+def _is_long(state_dir: Path) -> bool:
+    sizes = (len(entry.sealed) for entry in Log(state_dir, checksums=False).entries())
+    return any(total > _LONGEST_YOUNG_LOG for total in itertools.accumulate(sizes))
 
 
 def _mentioned_members(log: Log, keys: RaftKeys) -> set[int] | None:

@@ -14,7 +14,8 @@ from ansible_collections.quorate.swarm.plugins.module_utils.archive import opene
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import no_election
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor import members
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append, reach
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.members import remove_other_members
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.segments import LogRewrite
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
@@ -131,6 +132,28 @@ def test_an_unknown_store_is_left_to_the_engine(unknown, tmp_path):
     before = files(state)
     no_election.leave_alone(state.path, tmp_path / "scratch", keys_of(state), address)
     assert files(state) == before
+
+
+@pytest.mark.parametrize(
+    ("name", "is_joined", "is_edited"), [("leader", True, False), ("leader", False, True), ("snapshot", True, True)]
+)
+def test_a_long_log_gets_no_first_snapshot_that_could_stall_a_join(name, is_joined, is_edited, tmp_path, monkeypatch):
+    state = real_states.lay_out(f"28.5-{name}", tmp_path)
+    monkeypatch.setattr(members, "_LONGEST_YOUNG_LOG", 100)
+    before = files(state)
+    assert remove_other_members(state.path, keys_of(state), own_address(state), is_joined=is_joined) is is_edited
+    assert (files(state) != before) is is_edited
+
+
+def test_a_manager_that_has_joined_from_the_first_snapshot_reaches_back_only_to_the_one_that_it_keeps(tmp_path):
+    state = real_states.lay_out("28.5-snapshot", tmp_path)
+
+    def as_joined(record):
+        is_first = record.type == wal.ENTRY and Region.of(record.data).integer(3) == 1
+        return [(wal.SNAPSHOT, message((1, 1), (2, 1))) if is_first else (record.type, record.data)]
+
+    LogRewrite(as_joined).rewrite(wal.segments_from(state.path, None), ends_log=True)
+    assert reach(state.path)[0] == newest_snapshot(state.path).index
 
 
 @pytest.mark.parametrize("name", ["28.5-snapshot", "28.5-leader"])

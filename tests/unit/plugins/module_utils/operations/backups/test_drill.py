@@ -81,7 +81,7 @@ def fakes(api: FakeApi, clock: Clock, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "PrivateEngine", FakePrivateEngine)
     monkeypatch.setattr(raft_store, "position", raft_position)
     monkeypatch.setattr(raft_store, "contents", raft_contents)
-    monkeypatch.setattr(module, "remove_other_members", lambda copy, keys, address: (copy / "alone").touch())
+    monkeypatch.setattr(module, "remove_other_members", lambda copy, keys, address, is_joined: (copy / "alone").touch())
 
 
 def drill_in(folder: Path, *, managers: int = 3, unlock_key: str = "") -> module.Drill:

@@ -11,8 +11,11 @@ from contextlib import suppress
 
 import pytest
 from helpers.backup import ask, fill, grow, leader, node_id, wait_until_healthy
+from helpers.damage import state
 from helpers.restore import STATE, engine_off, engine_on, knows_of_loss, managers, unlock
 
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
+from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
 from quorate_lab import DEFAULT_ENGINE, Host
 from quorate_lab.process import in_parallel, wait_until
 
@@ -60,8 +63,14 @@ def by_dockers_command(survivor):
     return found
 
 
+def newest_index(host):
+    """A manager counts as reachable long before it has the log."""
+    with suppress(BadArchive):  # an entry is half written
+        return wal.newest_entry(state(host))[1]
+    return 0
+
+
 def join(lab, name, *, through):
-    """Returns a new manager once it answers, which it does only after it has caught up."""
     wanted = {*managers(through), name}
     fresh = lab.add(name)
     token = through.docker("swarm", "join-token", "-q", "manager").strip()
@@ -131,9 +140,17 @@ def test_the_swarm_equals_dockers_and_takes_managers(lab_factory, module, versio
         wait_until(lambda: managers(returning) == wanted, timeout=240, what="a lost manager to follow")
         survivor.docker("node", "rm", "--force", lost.name)
         wait_until_healthy(survivor, timeout=120)
+        written = newest_index(survivor)
+        wait_until(
+            lambda: min(map(newest_index, (fresh, returning))) >= written,
+            timeout=300,
+            what="the log to arrive",
+            interval=1,
+        )
         survivor.kill()  # requests go to the leader, so only now do the others answer from their own stores
         wait_until(lambda: managers(fresh) == wanted - {survivor.name}, timeout=120, what="another leader")
         assert objects(fresh) == expected
         if log == "young":  # it gets a snapshot whose only member is gone
             fresh.docker("node", "demote", survivor.name)
-            join(lab, "m5", through=fresh)
+            written, last = newest_index(fresh), join(lab, "m5", through=fresh)
+            wait_until(lambda: newest_index(last) > written, timeout=120, what="the log to arrive", interval=1)

@@ -16,7 +16,7 @@ from helpers.restore import STATE, engine_off, engine_on, knows_of_loss, manager
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
-from quorate_lab import DEFAULT_ENGINE, Host
+from quorate_lab import DEFAULT_ENGINE, Host, LabError
 from quorate_lab.process import in_parallel, wait_until
 
 #: What raft logs when it ignores the first campaign, and so waits for an election (etcd raft/raft.go, hup()).
@@ -75,9 +75,12 @@ def join(lab, name, *, through):
     fresh = lab.add(name)
     token = through.docker("swarm", "join-token", "-q", "manager").strip()
     body = {"ListenAddr": "0.0.0.0:2377", "RemoteAddrs": [through.address], "JoinToken": token}
-    with suppress(OSError):
-        fresh.api("POST", "/swarm/join", {**body, "AdvertiseAddr": fresh.address}, timeout=120)
-    wait_until(lambda: managers(fresh) == wanted, timeout=240, what="a new manager")
+    answer = fresh.api("POST", "/swarm/join", {**body, "AdvertiseAddr": fresh.address}, timeout=120)
+    try:
+        wait_until(lambda: managers(fresh) == wanted, timeout=90, what="a new manager")
+    except LabError as error:
+        journal = fresh.run("journalctl -u docker.service --no-pager | grep -v Handler | tail -40").stdout
+        pytest.fail(f"{error}: the join answered {answer}, {wanted=}, {managers(through)=}\n{journal}")
     return fresh
 
 

@@ -68,6 +68,7 @@ def test_recover(host: FakeHost, run_module: RunModule) -> None:
         "start outside the swarm",
         "uncover the state",
         "look for other managers once more",
+        "remove the other managers",
         "force a new cluster",
         "wait for the leader",
         "compare",

@@ -12,8 +12,10 @@ import pytest
 from ansible_collections.quorate.swarm.plugins.module_utils.host import private_mounts
 
 SCRIPT = """
-import runpy, subprocess, sys
-runpy.run_path(sys.argv[1])["mount"]("none", sys.argv[2], "tmpfs", ["defaults", "noexec", "size=4m"])
+import subprocess, sys
+sys.path.insert(0, sys.argv[1])
+from ansible_collections.quorate.swarm.plugins.module_utils.host.private_mounts import mount
+mount("none", sys.argv[2], "tmpfs", ["defaults", "noexec", "size=4m"])
 subprocess.run(["grep", sys.argv[2], "/proc/self/mounts"], check=True)
 """
 
@@ -21,6 +23,7 @@ subprocess.run(["grep", sys.argv[2], "/proc/self/mounts"], check=True)
 def test_only_the_process_and_its_children_see_a_mount(tmp_path):
     if subprocess.run(["sh", "-c", "unshare --mount true"], capture_output=True, check=False).returncode:
         pytest.skip("needs the right to mount")
-    printed = subprocess.check_output([sys.executable, "-c", SCRIPT, private_mounts.__file__, tmp_path], text=True)
+    collections = private_mounts.__file__.rpartition("/ansible_collections/")[0]
+    printed = subprocess.check_output([sys.executable, "-c", SCRIPT, collections, tmp_path], text=True)
     assert {"noexec", "size=4096k"} <= set(printed.split()[3].split(","))
     assert not tmp_path.is_mount()

@@ -33,7 +33,7 @@ def node(tmp_path, api, monkeypatch, run_module, clock):
 
     monkeypatch.setattr(network, "MOUNT_POINTS", made.share.parent)
     monkeypatch.setattr(private_mounts, "_enter_own_namespace", lambda: None)
-    monkeypatch.setattr(private_mounts, "_call", call)
+    monkeypatch.setattr(private_mounts, "system_call", call)
     return made
 
 
@@ -78,7 +78,7 @@ def test_a_failed_mount_names_no_option(node, monkeypatch):
     def refuse(*arguments):
         raise OSError(errno.EACCES, "Permission denied")
 
-    monkeypatch.setattr(private_mounts, "_call", refuse)
+    monkeypatch.setattr(private_mounts, "system_call", refuse)
     result = node.restore(node.copies.tree(MEDIA, NEW))
     assert "network volume media: Permission denied" in result["msg"] and "hidden" not in str(result)
 

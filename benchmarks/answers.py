@@ -63,10 +63,15 @@ def time_answers(command: Callable[[], object], probes: Mapping[str, Probe]) -> 
     return Timing(running.result(), answers)
 
 
+def may_be_asked(host: Host) -> bool:
+    """Whether the engine of a host runs. A request to a stopped one would start it through its socket."""
+    return Path(f"/proc/{host.pid}/root/run/docker.pid").exists()
+
+
 def containers_of(service: str, host: Host) -> list[str]:
     """The IDs of the running containers of a service; none while the engine is down. It starts no process."""
-    if not Path(f"/proc/{host.pid}/root/run/docker.pid").exists():
-        return []  # a request would start it through its socket
+    if not may_be_asked(host):
+        return []
     try:
         status, containers = host.api("GET", "/containers/json", timeout=2)
     except OSError, HTTPException:

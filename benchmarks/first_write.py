@@ -17,7 +17,7 @@ from collections.abc import Callable
 from http.client import HTTPException
 from pathlib import Path
 
-from answers import time_answers
+from answers import may_be_asked, time_answers
 from common import Bench, Host, Lab, Series, forget_connections, playbook
 from helpers.restore import knows_of_loss
 
@@ -34,7 +34,7 @@ _probes = itertools.count()
 
 
 def accepts_a_write(manager: Host) -> bool:
-    if Path(f"/proc/{manager.pid}/root/run/docker.pid").exists():  # else a request would start the engine
+    if may_be_asked(manager):
         with contextlib.suppress(OSError, HTTPException):
             config = {"Name": f"probe{next(_probes)}", "Data": "eA=="}
             return manager.api("POST", "/configs/create", config, timeout=1)[0] == 201

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import concurrent.futures
-import ctypes
-import os
 import socket
 from pathlib import Path
+
+from ..system_calls import system_call
 
 #: The network namespaces of an engine with the default exec-root.
 NAMESPACES = Path("/run/docker/netns")
@@ -24,8 +24,7 @@ def socket_in(namespace: Path, family: int, kind: int, protocol: int = 0) -> soc
 
     def create() -> socket.socket:
         with open(namespace, "rb") as file:
-            if ctypes.CDLL(None, use_errno=True).setns(file.fileno(), _CLONE_NEWNET) != 0:
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+            system_call("setns", file.fileno(), _CLONE_NEWNET)
         return socket.socket(family, kind, protocol)
 
     with concurrent.futures.ThreadPoolExecutor(1) as thread:

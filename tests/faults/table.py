@@ -90,6 +90,8 @@ _SHARED = (
     "put the settings back",
     "start the applications",
 )
+#: Those of them at which a recovery is struck too, because it has no archive to begin again from.
+_FORCING = ("remove the other managers", "force a new cluster")
 #: Steps of changes of nodes and keys at which the network is cut.
 _SPOKEN = ("rotate the unlock key", "change the node", "join", "unlock", "wait until it is drained")
 #: Steps of a restore and a recovery that check and change nothing; the last one is the fence.
@@ -181,7 +183,7 @@ def _at_step(operation: Operation, step: str, fault: str) -> str:
     if (
         operation.name == "recover_quorum"
         and step in _SHARED
-        and not (step == _SHARED[1] and fault in ("kill_module", "cut_power"))
+        and not (step in _FORCING and fault in ("kill_module", "cut_power"))
     ):
         return "the code is that of a restore, where it is struck"
     if fault in ("cut_network", "cut_leader") and operation.short and step not in _SPOKEN:

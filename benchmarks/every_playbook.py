@@ -12,9 +12,10 @@ from __future__ import annotations
 
 import functools
 import json
+import os
 from contextlib import ExitStack
 
-from common import RESULTS, THIS_BUILD, Bench, Series
+from common import RESULTS, Bench, Series, save
 from tour import PLAYBOOKS, Tour
 
 from quorate_lab.slots import borrowed_lab
@@ -42,6 +43,7 @@ def measure(bench: Bench) -> list[Series]:
     recorded = RESULTS / "every_playbook.json"
     former = json.loads(recorded.read_text())["series"] if bench.only and recorded.exists() else []
     found = {series["case"]: Series(**series) for series in former}
+    load = os.getloadavg()[0]
     bench.release()
     for swarm in [name for name in SWARMS if name in bench.only] or SWARMS:
         with ExitStack() as labs, bench.directory() as directory:
@@ -55,6 +57,6 @@ def measure(bench: Bench) -> list[Series]:
                 print(f"{name}, {swarm}", flush=True)
                 run = functools.partial(timed, name=name, prints_tasks=bench.prints_tasks)
                 seconds = bench.rounds({build: functools.partial(run, tour) for build, tour in tours.items()})
-                baseline = next(reversed(tours), THIS_BUILD)
-                found[f"{name}, {swarm}"] = Series(f"{name}, {swarm}", "s", baseline, seconds)
+                found[f"{name}, {swarm}"] = Series(f"{name}, {swarm}", "s", list(tours)[-1], seconds)
+                save("every_playbook", list(found.values()), engine=bench.engine, load=load)  # a failure keeps the others
     return list(found.values())

@@ -4,8 +4,8 @@
 """How long a swarm that has lost its quorum accepts no write, beside Docker's bare command.
 
 Two of three managers lose power in a swarm with 400 kB of raft log. The clock starts with the command, once the survivor
-knows of the loss. The survivor runs a task with a volume. The recovery restarts its engine, and Docker's command does not,
-so the task either ends on SIGTERM, or ignores it for its grace period of ten seconds.
+knows of the loss. The survivor runs a task with a volume, which both ways stop (moby/swarmkit node/node.go, Stop()).
+It either ends on SIGTERM, or ignores that for its grace period of ten seconds.
 """
 
 from __future__ import annotations
@@ -69,8 +69,9 @@ def seconds_without_writes(bench: Bench, options: str, recover: Callable[[Lab, P
 
 
 def measure(bench: Bench) -> list[Series]:
-    """Docker's command stops no task, so its rounds serve both cases."""
-    subjects = {DOCKER: functools.partial(seconds_without_writes, bench, "", by_docker)}
+    found = []
     for task, options in TASKS.items():
-        subjects[task] = functools.partial(seconds_without_writes, bench, options, by_playbook)
-    return [Series("first write", "s", DOCKER, bench.rounds(subjects))]
+        ways = {DOCKER: by_docker, "recover_quorum": by_playbook}
+        subjects = {name: functools.partial(seconds_without_writes, bench, options, way) for name, way in ways.items()}
+        found.append(Series(task, "s", DOCKER, bench.rounds(subjects)))
+    return found

@@ -95,13 +95,14 @@ CLAIMS = (
     Claim("`backup`, memory, 500 MB", "memory", "500 MB"),
     Claim("Archive verification, 500 MB", "verification", "level raft", "^500 MB"),
     Claim("Raft store", "raft_store", "every record", "^300 .* snapshot"),
-    Claim("`recover_quorum`, until the first write", "first_write", "a task that ends at once"),
     Claim(
-        "The same, with a task that ignores SIGTERM",
+        "`recover_quorum`, until the first write",
         "first_write",
-        "a task that ignores SIGTERM",
-        note="the recovery restarts the survivor's engine, which gives that task 10 s. Docker's command restarts nothing",
+        "recover_quorum",
+        "ends at once",
+        note="the inspection and the fence each wait 3 s for the dead hosts, and Docker's command waits for an election",
     ),
+    Claim("The same, with a task that ignores SIGTERM", "first_write", "recover_quorum", "ignores"),
     Claim(
         "`restore`, three managers lost",
         "recovery",

@@ -275,7 +275,7 @@ class Tour:
         return {"repair_confirmed": True}
 
     def renew_trust(self) -> Variables:
-        return {"renew_trust_confirmed": True}
+        return {"renew_trust_older_than": 0, "renew_trust_confirmed": True}
 
     def recover_quorum(self) -> Variables:
         self._replace("m2", "m3")

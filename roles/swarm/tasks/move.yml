@@ -11,6 +11,7 @@
 - name: Inspect every host
   quorate.swarm.swarm_info: &look
     gather: [nodes, identity, addresses, workloads, volumes, storage, start]
+    settle_timeout: "{{ 5 if inventory_hostname == __swarm_moved_host else omit }}" # the next inspection waits for it
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures
@@ -69,7 +70,7 @@
   # noqa name[template] -- the callback shows this name during the wait
   quorate.swarm.swarm_info:
     <<: *look
-    settle_timeout: "{{ __swarm_prepare.seconds }}"
+    settle_timeout: "{{ 5 if inventory_hostname in __swarm_prepare.unawaited else __swarm_prepare.seconds }}"
   register: __swarm_info
   ignore_unreachable: true
   ignore_errors: true # noqa ignore-errors -- the planner handles failures

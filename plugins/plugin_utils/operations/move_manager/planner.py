@@ -73,6 +73,7 @@ class PreparationPlan(Plan):
     interface: str  #: for that address; empty to detect it
     prefix: int  #: likewise; 0 to detect it
     seconds: int  #: how long to wait for the quorum
+    unawaited: list[str]  #: the moving manager, if the others have a quorum that it cannot see before it has moved
     #: The managers that wait for a lost quorum, to hold the tasks. All do, because a renumbered one answers late.
     hold_tasks: list[str]
     release_through: str  #: the manager that releases those holds, or those of an earlier run; empty without any
@@ -236,6 +237,7 @@ def prepare(play: Play) -> PreparationPlan:
         interface=interface,
         prefix=prefix,
         seconds=_QUORUM_TIMEOUT if step.lend else _SETTLE_TIMEOUT,
+        unawaited=[host] if step.through and not (step.lend or step.is_there) else [],
         hold_tasks=hold_tasks,
         release_through=manager if has_holds else "",
     )

@@ -13,15 +13,14 @@ from concurrent.futures import Future
 from pathlib import Path
 
 T = t.TypeVar("T")
-_MOST_AT_ONCE = 4
 
 
-def programs_at_once() -> int:
-    """Return how many programs fit in memory at once, if each needs as much as the largest child process so far."""
+def programs_at_once(most: int) -> int:
+    """Return how many programs, up to `most`, fit in memory at once, if each needs as much as the largest child process so far."""
     largest_child = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss  # in KiB, like /proc/meminfo
     available = re.search(r"MemAvailable:\s*(\d+)", Path("/proc/meminfo").read_text(encoding="ascii"))
     fitting = int(available[1]) // 2 // max(1, largest_child) if available else 1
-    return max(1, min(_MOST_AT_ONCE, fitting))
+    return max(1, min(most, fitting))
 
 
 def run_in_background(work: t.Callable[[], T]) -> Future[T]:

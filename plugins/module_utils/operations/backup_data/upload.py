@@ -27,6 +27,8 @@ from ...restic.restic_cache import trim_trees
 _RESERVE = 60
 #: Bytes from which an upload is announced in the repository, so that no prune removes its progress.
 _LARGE = 64 << 20
+#: Each upload takes a lock, and reads those of all others.
+_MOST_AT_ONCE = 4
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,7 +80,7 @@ class Uploads:
     @property
     def at_once(self) -> int:
         """How many small uploads may overlap. Each restic has its own bandwidth limit, and its own index in memory."""
-        return 1 if self._params["limit_upload"] else programs_at_once()
+        return 1 if self._params["limit_upload"] else programs_at_once(_MOST_AT_ONCE)
 
     @property
     def seconds_left(self) -> float:

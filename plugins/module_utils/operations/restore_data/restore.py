@@ -128,9 +128,10 @@ class _DataRestore:
         The first one runs alone: it fills restic's cache, and measures the memory needed.
         """
         pending = [entry for entry in self._plan.missing if not entry.overwrite]
+        most = self._context.downloader.repository.most_readers
         try:
             for number, entry in enumerate(pending):
-                at_once = programs_at_once() if number and self._staged.may_overlap(entry.download) else 1
+                at_once = programs_at_once(most) if number and self._staged.may_overlap(entry.download) else 1
                 self._await_downloads(leaving=at_once - 1)
                 if at_once > 1:  # a small download may end before its first line of progress
                     publish(f"downloading {entry.download}: copy {number + 1} of {len(pending)}")

@@ -115,7 +115,7 @@ def test_small_uploads_overlap_each_other_but_no_pause(back_up, node, repository
         finally:
             running.remove(path)
 
-    monkeypatch.setattr(upload, "programs_at_once", lambda: 2)
+    monkeypatch.setattr(upload, "programs_at_once", lambda most: 2)
     monkeypatch.setattr(upload.DataRepository, "store_tree", store)
     node.on_pause = lambda state: running and pytest.fail("an upload runs during a pause")
     for name in "abcde":

@@ -29,7 +29,7 @@ esac
 
 @pytest.fixture
 def node(tmp_path, api, monkeypatch, run_module):
-    monkeypatch.setattr(restore, "programs_at_once", lambda: 3)
+    monkeypatch.setattr(restore, "programs_at_once", lambda most: 3)
     return DataNode(tmp_path, api, monkeypatch, run_module)
 
 
@@ -38,10 +38,10 @@ def copies(monkeypatch):
     return Copies(monkeypatch)
 
 
-def watch_overlaps(monkeypatch, patience):
-    """Let each download after the first wait for two others. Returns a list of how many ran at the start of each."""
+def watch_overlaps(monkeypatch, patience, parties=3):
+    """Let the downloads after the first wait for each other. Returns a list of how many ran at the start of each."""
     download = Downloader.download
-    together = threading.Barrier(3, timeout=patience)
+    together = threading.Barrier(parties, timeout=patience)
     running = []
     counts = []
 
@@ -67,6 +67,15 @@ def test_small_volumes_overlap_after_the_first(node, copies, monkeypatch):
     assert (counts[1], max(counts)) == (1, 3)
     assert [files(node.data(name)) for name in "abcdefg"] == [{"owner": name} for name in "abcdefg"]
     assert not node.leftovers()
+
+
+@pytest.mark.parametrize(("address", "most"), [("s3:host/bucket", 12), ("sftp:host:/backups", 4)])
+def test_fewer_downloads_overlap_where_each_logs_in(node, copies, monkeypatch, address, most):
+    monkeypatch.setattr(restore, "programs_at_once", lambda most: most)
+    counts = watch_overlaps(monkeypatch, patience=30, parties=most)
+    snapshots = [copies.tree(volume(f"v{number}"), {"x": "y"}) for number in range(1 + 2 * most)]
+    assert set(actions(node.restore(*snapshots, repository=address))) == {"restored"}
+    assert max(counts) == most
 
 
 @pytest.mark.parametrize("kind", ["large", "dump", "nested", "limited"])

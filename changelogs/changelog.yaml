@@ -1940,6 +1940,7 @@ releases:
           seconds after that check has passed.
         - A restic repository in ``swarm_copies`` or ``swarm_archive_restic`` needs
           no password of its own. The controller then opens it with ``swarm_backup_password``.
+        - Each module call takes about 15 % less CPU time on a node.
         - Plain and encrypted archives in one directory share their retention.
         - The manual is a quarter shorter, and the README of each role begins with
           an example.
@@ -1970,8 +1971,12 @@ releases:
           back.
         - health - the new error ``reference_missing`` reports a service that refers
           to a removed secret or config.
+        - move_manager - no longer waits a minute for the renumbered manager to see
+          the quorum.
         - prepare - list what must be done before the next backup, and move all repositories
           from ``swarm_backup_former_passwords`` to the current password.
+        - restore, restore_data - download up to twelve small volumes at once, or
+          four over SFTP.
         - restore_data - ``service/NAME`` finds the volumes of a service that was
           renamed after the backup.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap

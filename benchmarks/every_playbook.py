@@ -58,5 +58,6 @@ def measure(bench: Bench) -> list[Series]:
                 run = functools.partial(timed, name=name, prints_tasks=bench.prints_tasks)
                 seconds = bench.rounds({build: functools.partial(run, tour) for build, tour in tours.items()})
                 found[f"{name}, {swarm}"] = Series(f"{name}, {swarm}", "s", list(tours)[-1], seconds)
-                save("every_playbook", list(found.values()), engine=bench.engine, load=load)  # a failure keeps the others
+                # At once, so that a failure of the next playbook keeps this result.
+                save("every_playbook", list(found.values()), engine=bench.engine, load=load)
     return list(found.values())

@@ -19,7 +19,7 @@ sys.dont_write_bytecode = True
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / place) for place in ("tests/scenarios", "tests/lab", "build")]
 
 from common import RESULTS, ROOT, THIS_BUILD, Series  # noqa: E402
-from published import BASELINES, CLAIMS, EARLIER_BUILDS, METHODS, Claim  # noqa: E402
+from published import BASELINES, CLAIMS, EARLIER_BUILDS, METHODS, PLAYBOOK_NOTES, Claim  # noqa: E402
 
 PAGE = ROOT / "benchmarks" / "results.md"
 README = ROOT / "README.md"
@@ -142,6 +142,7 @@ def page(results: Results) -> str:
     if "every_playbook" in results:
         parts += ["## Every playbook\n", playbook_table(results["every_playbook"])]
     notes = [f"- {claim.label}: {claim.note}.\n" for claim, dummy in claims if claim.note]
+    notes += [f"- {note}.\n" for note in PLAYBOOK_NOTES if "every_playbook" in results]
     parts += ["## Where the time goes\n", "".join(notes)]
     parts += ["## Methods\n", "".join(method_of(name, results[name], release) for name in METHODS if name in results)]
     return "\n".join(parts)

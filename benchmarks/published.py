@@ -102,13 +102,19 @@ CLAIMS = (
         "ends at once",
         note="the inspection and the fence each wait 3 s for the dead hosts, and Docker's command waits for an election",
     ),
-    Claim("The same, with a task that ignores SIGTERM", "first_write", "recover_quorum", "ignores"),
+    Claim(
+        "`recover_quorum`, the same with a task that ignores SIGTERM",
+        "first_write",
+        "recover_quorum",
+        "ignores",
+        note="the state is copied while the engine is stopped, and that stop waits for the task's grace period of 10 s",
+    ),
     Claim(
         "`restore`, three managers lost",
         "recovery",
         "restore",
         "total loss",
-        note="verification, fencing and the application check take module calls that the script omits",
+        note="the forced cluster and the joins take a quarter. The rest is Ansible's tasks, and checks that the script omits",
     ),
     Claim(
         "`restore` of a single manager without volumes, until all applications answer",
@@ -138,20 +144,6 @@ CLAIMS = (
     Claim("The same, until the playbook ends", "outage", THIS_BUILD, "^restore_data, end"),
     Claim("`recover_quorum` in the demo's swarm", "outage", THIS_BUILD, "^recover_quorum"),
     Claim("`restore`, new address", "restore_anywhere", "new address", "^restore"),
-    Claim(
-        "`recover_quorum`, 320 kB of log",
-        "recovery",
-        "recover_quorum",
-        "320 kB",
-        note="the playbook verifies a copy of the state, and checks the result. Both sides wait 10 to 20 s for an election",
-    ),
-    Claim(
-        "`recover_quorum`, empty log",
-        "recovery",
-        "recover_quorum",
-        "^quorum lost$",
-        note="most of the time goes into starting Ansible's modules, about a second each",
-    ),
     Claim("`repair`", "repair", "repair", "^time"),
     Claim("Application stall, 1 GB on XFS, cached", "data_stall", "backup_data", "^1000 MB on xfs"),
     Claim(
@@ -181,8 +173,8 @@ CLAIMS = (
         "data_time",
         "restore_data",
         "^restore of 1000 MB",
-        note="the playbook watches the new tasks until they have run for 10 s, and checks, downloads, stops and swaps in separate "
-        "calls; none of this grows with the data",
+        note="a new task without a health check is watched until it has run for 10 s. The playbook also checks, stops, swaps and "
+        "starts in separate calls; none of this grows with the data",
     ),
     Claim("Next backup of 100,000 idle files, CPU", "data_second_backup", "swarm_data_backup", "idle, CPU"),
     Claim("The same, scratch space", "data_second_backup", "swarm_data_backup", "idle, scratch"),
@@ -204,7 +196,7 @@ CLAIMS = (
         "data_volumes",
         THIS_BUILD,
         "^60 .*beside plain",
-        note="each volume starts restic, which derives its key again",
+        note="each volume starts its own restic, twelve at a time, and these share two CPUs with the S3 server",
     ),
     Claim(
         "A night of the AWX example with 60 volumes, controller",
@@ -272,6 +264,16 @@ CLAIMS = (
     Claim("`swarm_info`, 2,000 services", "swarm_info", "swarm_info", "^2,000 "),
 )
 
+#: Where the time of every_playbook goes, as items of the page's list.
+PLAYBOOK_NOTES = (
+    "Most playbooks: a module call takes about 1 s on one host, and 5 s on five hosts that share two CPUs. "
+    "After a restart, tasks without a health check are watched for 10 s",
+    "`backup_data` and `remove_points`: each host has its own store, with its own password to derive and its own restic calls",
+    "`copy_archive`: it encrypts the archive, and age stretches the password for each use",
+    "`verify_backup`: it asks the managers whether the verifying host is a worker, which must not get the archive",
+    "`move_manager`: it waits 30 s, twice, until a manager without a leader cannot be in an election",
+)
+
 #: What each benchmark measures. The docstring of its file has the details.
 METHODS = {
     "downtime": "Time without API answers from a single manager.",
@@ -290,9 +292,10 @@ METHODS = {
     "first_write": "Two of three managers have lost power, with 400 kB of raft log. The survivor runs one task.",
     "every_playbook": "Three autolocked managers and two workers with four services. Each playbook has real work, which "
     "`benchmarks/tour.py` prepares. The large swarm has ten times the services and volumes, and the distant one 50 ms of "
-    "round trip from the controller.",
+    "round trip from the controller. Each swarm is measured in a run of its own. Single rounds vary by about 20 %; `health`, "
+    "`recover_quorum`, `restore`, `restore_data` and `rotate_unlock_key` have five on the small swarm. A role takes as long as its playbook.",
     "recovery": "Until three managers are reachable, without autolock. Baseline: Docker's documented procedure as a "
-    "script. The log is what was written since the last raft snapshot.",
+    "script.",
     "applications_answer": "The only manager is lost, and two workers survive. While the restore runs, the task on each node is "
     "polled until it reaches the web servers on all three nodes by name. Baseline: a script that unpacks the "
     "archive and starts the engine. An only manager needs no forced new cluster.",
@@ -315,8 +318,7 @@ METHODS = {
     "data_volumes": "One node with idle volumes of 400 kB and a local image with 10 MB of its own, on S3 with 40 ms for each "
     "request. A download is the whole restore module without a cache. A night is `backup_data` without a prune, with two "
     "repositories of 30 mostly synthetic points, and the cache of the AWX example; AWX itself does not run. "
-    "Plain restic has one repository, and neither checks nor retention. The recorded "
-    "downloads ran twice, with raised priority on a busy machine.",
+    "Plain restic has one repository, and neither checks nor retention.",
     "data_repeat": "The playbook on one node with an unchanged SQLite database, without images.",
     "data_late": "Until a small service of a lost swarm answers, beside a download of five minutes.",
     "stack_planning": "Controller CPU time on simulated hosts, with jobs and broken services.",

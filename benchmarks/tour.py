@@ -152,13 +152,16 @@ class Tour:
     def prepare(self) -> Variables:
         return {}
 
-    backup = backup_data = history = list_backups = verify_backup = rotate_unlock_key = prepare
+    backup = backup_data = history = list_backups = rotate_unlock_key = prepare
 
     def health(self) -> Variables:
         return {"health_fail_on": "never"}
 
     def report(self) -> Variables:
         return {"report_directory": self._new_directory()}
+
+    def verify_backup(self) -> Variables:
+        return {"verify_backup_host": "m2", "verify_backup_data": True, "verify_backup_read_parts": 0}
 
     def copy_archive(self) -> Variables:
         self._play("backup", {"backup_hosts": ["m2"], "backup_method": "hot"})

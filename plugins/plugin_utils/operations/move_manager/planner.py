@@ -230,6 +230,8 @@ def prepare(play: Play) -> PreparationPlan:
     hold_tasks = [] if step.through else [name for name in managers if infos[name].state in swarms.LEADERLESS]
     manager = step.through or host
     has_holds = hold_tasks or has_outage_holds(infos[manager])
+    # A hanging engine is waited for, because the plan needs its containers and volumes.
+    is_cut_off = infos[host].state == "quorum_lost" and lacks_raft_address(infos[host], play.address_of(host))
     return PreparationPlan(
         lines=[detail(f"Will add the old raft address to {', '.join(step.lend)} temporarily")] if step.lend else [],
         old=step.old,
@@ -237,7 +239,7 @@ def prepare(play: Play) -> PreparationPlan:
         interface=interface,
         prefix=prefix,
         seconds=_QUORUM_TIMEOUT if step.lend else _SETTLE_TIMEOUT,
-        unawaited=[host] if step.through and not (step.lend or step.is_there) else [],
+        unawaited=[host] if is_cut_off and step.through and not step.lend else [],
         hold_tasks=hold_tasks,
         release_through=manager if has_holds else "",
     )

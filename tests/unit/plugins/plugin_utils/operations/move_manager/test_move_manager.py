@@ -110,6 +110,17 @@ def test_renumbered_manager_of_a_healthy_swarm(state: str) -> None:
     assert (found.through, found.address, found.lend) == ("n2", f"{NEW['n2']}:2377", [])
 
 
+@pytest.mark.parametrize(
+    ("state", "raft", "unawaited"),
+    [("quorum_lost", OLD["n1"], ["n1"]), ("quorum_lost", NEW["n1"], []), ("unsettled", OLD["n1"], [])],
+    ids=["renumbered", "briefly cut off at its own address", "hanging engine"],
+)
+def test_only_a_manager_that_cannot_regain_the_quorum_is_not_waited_for(state, raft, unawaited) -> None:
+    infos = {**HEALTHY, "n1": member("n1", state, raft=raft, nodes=NODES)}
+    play = hosts.play(infos, task_results={"moving": {host: {"host": "n1"} for host in infos}}, lost_managers=[])
+    assert phases.prepare(play).unawaited == unawaited
+
+
 def test_manager_at_an_address_of_its_host_stays() -> None:
     for kind in ("permanent", "leased"):
         infos = {**HEALTHY, "n1": member("n1", raft="10.0.0.99", kind=kind, nodes=NODES)}

@@ -1975,8 +1975,8 @@ releases:
           the quorum.
         - prepare - list what must be done before the next backup, and move all repositories
           from ``swarm_backup_former_passwords`` to the current password.
-        - restore, restore_data - download up to twelve small volumes at once, or
-          four over SFTP.
+        - restore, restore_data - a node with its own access to an object store downloads
+          up to twelve small volumes at once.
         - restore_data - ``service/NAME`` finds the volumes of a service that was
           renamed after the backup.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap

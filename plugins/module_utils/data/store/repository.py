@@ -57,9 +57,10 @@ REPOSITORY_OPTIONS: dict[str, t.Any] = {
     "limit_upload": {"type": "int", "default": 0},
     "limit_download": {"type": "int", "default": 0},
 }
-_MOST_READERS = 12
-#: Over SFTP each restic logs in, and sshd drops logins beyond ten at once (MaxStartups).
-_MOST_LOGINS = 4
+_OBJECT_STORES = ("s3:", "b2:", "gs:", "azure:", "swift:")
+_OBJECT_STORE_READERS = 12
+#: All nodes share the controller's relay, and an SFTP server drops logins beyond ten at once (MaxStartups).
+_READERS = 4
 #: The variables that name a repository or its password. They are not inherited: they may be those of other backups.
 OWN_VARIABLES = tuple(
     f"RESTIC_{name}" for name in ("REPOSITORY", "REPOSITORY_FILE", "PASSWORD", "PASSWORD_FILE", "PASSWORD_COMMAND")
@@ -130,9 +131,9 @@ class DataRepository:
         self._restic = ResticProgram(environment, timeout=total_seconds(params), options=limits, stall=stall)
         # A stream also waits for the command at its other end, whose limit comes first.
         self._stream_stall = stall and params["transfer_timeout"] + OPEN_TIMEOUT
-        may_log_in = environment.get("RESTIC_REPOSITORY", "").startswith(("sftp:", "rclone:"))
+        is_object_store = environment.get("RESTIC_REPOSITORY", "").startswith(_OBJECT_STORES) and not loan
         #: How many small downloads may run at once. Each mostly waits for the answers to 16 requests.
-        self.most_readers = _MOST_LOGINS if may_log_in else _MOST_READERS
+        self.most_readers = _OBJECT_STORE_READERS if is_object_store else _READERS
         self._tags: list[str] = list(params.get("tags") or ())
         self._subject = "data"
         self._total = 0

@@ -69,8 +69,10 @@ def test_small_volumes_overlap_after_the_first(node, copies, monkeypatch):
     assert not node.leftovers()
 
 
-@pytest.mark.parametrize(("address", "most"), [("s3:host/bucket", 12), ("sftp:host:/backups", 4)])
-def test_fewer_downloads_overlap_where_each_logs_in(node, copies, monkeypatch, address, most):
+@pytest.mark.parametrize(
+    ("address", "most"), [("s3:host/bucket", 12), ("sftp:host:/backups", 4), ("rest:http://127.0.0.1:8000/", 4)]
+)
+def test_more_downloads_overlap_from_an_object_store(node, copies, monkeypatch, address, most):
     monkeypatch.setattr(restore, "programs_at_once", lambda most: most)
     counts = watch_overlaps(monkeypatch, patience=30, parties=most)
     snapshots = [copies.tree(volume(f"v{number}"), {"x": "y"}) for number in range(1 + 2 * most)]

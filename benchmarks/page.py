@@ -80,7 +80,8 @@ def method_of(name: str, result: Mapping[str, Any], release: str) -> str:
     if "trials" in result:
         age = "" if result.get("release") == release else f"before {release}, "
         return f"- `{name}` ({age}{run}): {METHODS[name]} {result['trials']['summary']}\n"
-    rounds = min(len(series.values[series.baseline]) for series in series_of(result))
+    counts = [len(series.values[series.baseline]) for series in series_of(result)]
+    rounds = f"{min(counts)} to {max(counts)}" if min(counts) < max(counts) else counts[0]
     return f"- `{name}` ({run}, n={rounds}): {METHODS[name]}\n"
 
 

@@ -271,7 +271,7 @@ PLAYBOOK_NOTES = (
     "`backup_data` and `remove_points`: each host has its own store, with its own password to derive and its own restic calls",
     "`copy_archive`: it encrypts the archive, and age stretches the password for each use",
     "`verify_backup`: it asks the managers whether the verifying host is a worker, which must not get the archive",
-    "`move_manager`: it waits 30 s, twice, until a manager without a leader cannot be in an election",
+    "`move_manager`: it waits 30 s, once or twice, until a manager without a leader cannot be in an election",
 )
 
 #: What each benchmark measures. The docstring of its file has the details.

@@ -152,7 +152,10 @@ class Tour:
     def prepare(self) -> Variables:
         return {}
 
-    backup = backup_data = history = list_backups = rotate_unlock_key = prepare
+    backup_data = history = list_backups = rotate_unlock_key = prepare
+
+    def backup(self) -> Variables:
+        return {"backup_method": "cold"}
 
     def health(self) -> Variables:
         return {"health_fail_on": "never"}

@@ -124,7 +124,10 @@ def housekeeping(session: Session) -> None:
 
 @episode(KILLED, position=1, needs=has_files, is_frequent=True)
 def changed_mounts(session: Session) -> None:
-    """A bind mount is widened to its parent, another is narrowed, and a volume is replaced. The old data stays on the host."""
+    """A bind mount is widened to its parent, another is narrowed, and a volume is replaced. The old data stays on the host.
+
+    The owner first copies what is still needed to the new volume. Otherwise the service would have left its data.
+    """
     service = choose(session, has_files)
     site, media = f"/srv/{service.stack}_site", f"/srv/{service.stack}_media"
     former = [
@@ -148,6 +151,9 @@ def changed_mounts(session: Session) -> None:
         history.append(session.points[-1].id)
 
     session.note(f"{service.name} mounts {', '.join(mount.source for mount in current)} instead")
+    volumes = f"--volume={service.stack}_v1:/old --volume={service.stack}_v2:/new"
+    copy = f"docker run --rm --network=none {volumes} busybox cp -a {papers.path('/old', 'january')} /new"
+    session.world.prepare(service.homes[0], [copy])
     service = _remount(session, service, current, former)
     for directory in directories:
         run_in(session, service, f"{papers.write(directory, 'june')} rm -f {papers.path(directory, 'draft')}")

@@ -18,7 +18,7 @@ from helpers.runner import STATS
 from quorate_lab.process import wait_until
 
 RELEASED = Path(__file__).parents[1] / "unit/fixtures/released"
-RECIPES = Path(__file__).parent / "fixtures/released/1.1.0"
+RECIPES = Path(__file__).parent / "fixtures/released"
 
 
 def tree_in_the_task(host, service):
@@ -77,9 +77,10 @@ def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook,
     assert set(expected["points"]) < {point["id"] for point in points}
 
 
-def test_the_dumps_of_the_recipes_and_a_saved_image_come_back(lab_factory, playbook, tmp_path):
-    expected = json.loads((RECIPES / "recipes.json").read_text())
-    site = unpacked(RECIPES / "recipes.tar.gz", expected, tmp_path)
+@pytest.mark.parametrize("release", ["1.1.0", "2.0.0"])
+def test_the_dumps_of_the_recipes_and_a_saved_image_come_back(lab_factory, playbook, tmp_path, release):
+    expected = json.loads((RECIPES / release / "recipes.json").read_text())
+    site = unpacked(RECIPES / release / "recipes.tar.gz", expected, tmp_path)
     with lab_factory(1, 0, form_swarm=False) as lab:
         host = lab.host("m1")
         for kind in expected["databases"]:

@@ -12,7 +12,7 @@ import json
 import os
 import re
 import subprocess
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -144,6 +144,14 @@ def replace_all_hosts(lab: Lab, names: Sequence[str]) -> None:
         lab.add(name, address=next(unused))
 
 
+def replace_in_place(lab: Lab, names: Iterable[str]) -> None:
+    """Destroy hosts, and boot blank ones with their names and addresses."""
+    for name in names:
+        address = lab.host(name).address
+        lab.rm(name)
+        lab.add(name, address=address)
+
+
 def local_repository(host: Host, path: str) -> dict[str, str]:
     """Create a restic repository on a host, and return the module options for it."""
     host.run(["restic", "init", f"--repo={path}", "--password-file=/dev/stdin"], input=PASSWORD)
@@ -173,3 +181,25 @@ def wrapped(directory: Path, program: str, script: str) -> Iterator[None]:
 def programs_of(host: Host) -> Path:
     """The directory that comes first on the PATH of a host."""
     return host.disk / "usr/local/bin"
+
+
+#: Wrappers that hold a module at a step, and then create /run/reached. Transfers are real, and slowed down to 64 KiB/s.
+HOLD = "touch /run/reached; while [ -e /run/reached ]; do sleep 0.1; done"
+STEPS = {
+    "pause": ("cp", f'if [ "$1" = --archive ]; then {HOLD}; exit 1; fi'),
+    "copy": ("cp", f'if [ "$1" = --archive ]; then $real "$@"; {HOLD}; exit 1; fi'),
+    "upload": ("restic", 'case " $* " in *" backup "*) set -- --limit-upload=64 "$@"; SOON;; esac'),
+    "download": ("restic", 'case " $* " in *" restore "*) set -- --limit-download=64 "$@"; SOON;; esac'),
+}
+
+
+@contextmanager
+def held(host: Host, step: str) -> Iterator[Path]:
+    """Yield the file that appears when a module on *host* is at *step*."""
+    program, script = STEPS[step]
+    reached = host.disk / "run/reached"
+    try:
+        with wrapped(programs_of(host), program, script.replace("SOON", "(sleep 4; touch /run/reached) >&- 2>&- &\n")):
+            yield reached
+    finally:
+        reached.unlink(missing_ok=True)

@@ -32,6 +32,7 @@ class Recipe:
     more_variables: tuple[str, ...] = ()  #: those that move a part of it
     #: The files that a command needs before its own.
     shared: t.Mapping[Command, tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    has_dump: bool = True  #: without one, the files are copied in a pause, and the recipe only checks them
 
     def script(self, command: Command) -> str:
         stream = {"dump": ("sending",), "restore": ("receiving",), "check": ()}[command]
@@ -59,6 +60,9 @@ RECIPES = {
         Recipe(
             "mariadb", "/var/lib/mysql", DATADIR, shared={"dump": ("mariadb_locks",), "check": ("mariadb_directory",)}
         ),
+        Recipe("mysql", "/var/lib/mysql", DATADIR, shared={"restore": ("mysql_server",), "check": ("mysql_server",)}),
+        # mongodump of a standalone server is not of one moment, and fsyncLock would block all writes for the whole upload.
+        Recipe("mongodb", has_dump=False),
         Recipe("sqlite", shared={"dump": ("sqlite_databases",), "check": ("sqlite_databases",)}),
     )
 }

@@ -28,14 +28,4 @@ chown -R "$owner" "$backup"
 find "$backup" -type d -exec chmod 700 {} +
 find "$backup" -type f -exec chmod 660 {} +
 
-entries=$(ls -A "$backup")
-for entry in $entries; do
-    if [ -d "$data/$entry" ]; then
-        # shellcheck disable=SC2016
-        find "$backup/$entry" -mindepth 1 -maxdepth 1 -exec sh -c 'mv -f "$@" "$0"' "$data/$entry" {} +
-        rmdir "$backup/$entry"
-    else
-        mv -f "$backup/$entry" "$data"
-    fi
-done
-rmdir "$backup"
+move_into "$backup" "$data"

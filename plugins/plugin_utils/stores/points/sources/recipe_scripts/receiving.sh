@@ -55,3 +55,18 @@ receive_files() {
 require_record() {
     [ "$record" = "$1" ] || fail "The dump is damaged: it lacks the record $1. Choose another recovery point."
 }
+
+# move_into SOURCE DIRECTORY: move all entries, also into the subdirectories that exist, and remove SOURCE.
+move_into() {
+    entries=$(ls -A "$1")
+    for entry in $entries; do
+        if [ -d "$2/$entry" ]; then
+            # shellcheck disable=SC2016
+            find "$1/$entry" -mindepth 1 -maxdepth 1 -exec sh -c 'mv -f "$@" "$0"' "$2/$entry" {} +
+            rmdir "$1/$entry"
+        else
+            mv -f "$1/$entry" "$2"
+        fi
+    done
+    rmdir "$1"
+}

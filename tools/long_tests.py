@@ -40,7 +40,7 @@ SHARDS = {
     "data-move": "move_data*",
     "profiles": "profiles*",
     "ordinary": "ordinary_* readiness readiness_dependencies jobs data_choice data_suspects compacted_log",
-    "databases": "database_recipes custom_dumps data_disaster controller_lost data_network",
+    "databases": "database_recipes mysql_and_mongodb data_hooks data_disaster controller_lost data_network",
     "restore": "restore restore_escrow restore_plans restore_refusals restore_rollback revoked_access hand_made late_worker hold newer_engine",
     "addresses": "address move new_address",
     "quorum": "recover no_election runbook_steps recovery_options quorum* info_and_quorum realistic_recover_quorum realistic_restore",

@@ -92,6 +92,19 @@ options:
         choices: [unchecked, fail, keep, set_aside, set_aside_unrelated, replace]
         default: unchecked
         version_added: 1.4.0
+      hooks:
+        description: The commands that the host runs once it has put this data in place, and their tasks have started.
+        type: list
+        elements: dict
+        default: []
+        version_added: 2.0.0
+        suboptions:
+          service: {description: The name of the task's service., type: str, required: true}
+          slot: {description: "The task's slot, or V(0) in a global service.", type: int, default: 0}
+          before: {description: Not used here., type: str, default: ""}
+          after: {description: The shell script., type: str, default: ""}
+          timeout: {description: Seconds that it may take., type: int, default: 300}
+          sources: {description: Not used here., type: list, elements: str, default: []}
       restore:
         description:
           - For a dump, the shell script that builds the files. It runs in a new container without a network, with the dump as

@@ -102,6 +102,22 @@ options:
         elements: str
         default: []
         version_added: 1.1.0
+  hooks:
+    description:
+      - Commands that run in tasks of this host, before and after each group with their data is copied.
+      - If O(hooks[].before) fails, the task's data is left out. O(hooks[].after) runs in any case, and stays owed until it has
+        succeeded. Each run begins with the commands that are owed, and gives up those that this option no longer has.
+    type: list
+    elements: dict
+    default: []
+    version_added: 2.0.0
+    suboptions:
+      service: {description: The name of the task's service., type: str, required: true}
+      slot: {description: "The task's slot, or V(0) in a global service.", type: int, default: 0}
+      before: {description: Shell script that runs first., type: str, default: ""}
+      after: {description: Shell script that runs as soon as the copy is safe., type: str, default: ""}
+      timeout: {description: Seconds that each script may take., type: int, default: 300}
+      sources: {description: The volumes and paths to which the task writes., type: list, elements: str, default: []}
   optional_paths:
     description:
       - Small files and directories to store after everything else, without a pause.
@@ -194,7 +210,8 @@ options:
     default: 120
   dead_man_timeout:
     description:
-      - If the module is killed or hangs, the host unpauses the containers by itself. That needs systemd, and V(0) disables it.
+      - If the module is killed or hangs, the host unpauses the containers and runs O(hooks[].after) by itself.
+        That needs systemd, and V(0) disables it.
         Any other value has no effect, because O(pause_limit) sets the time.
     type: int
     default: 300
@@ -305,6 +322,7 @@ from ..module_utils.argspec import DAEMON, DEAD_MAN, DOCKER, WAIT
 from ..module_utils.data.store.repository import REPOSITORY_OPTIONS
 from ..module_utils.data.volumes.locations import DATA_OPTIONS
 from ..module_utils.data.volumes.lock import RUN_OPTION
+from ..module_utils.data.volumes.owed_hooks import HOOK_OPTIONS
 from ..module_utils.module import run
 from ..module_utils.operations.backup_data.backup import DataBackup
 
@@ -328,6 +346,7 @@ GROUP: dict[str, t.Any] = {
 OPTIONAL_PATH: dict[str, t.Any] = {"source": DATA["source"], "excludes": DATA["excludes"]}
 ARGUMENTS: dict[str, t.Any] = {
     "groups": {"type": "list", "elements": "dict", "default": [], "options": GROUP},
+    "hooks": {"type": "list", "elements": "dict", "default": [], "options": HOOK_OPTIONS},
     "optional_paths": {"type": "list", "elements": "dict", "default": [], "options": OPTIONAL_PATH},
     "images": {"type": "list", "elements": "str", "default": []},
     "extra_images": {

@@ -649,6 +649,7 @@ symptoms:
     covered_mounts: {description: "By task ID, its mounted paths that a later mount on the host has covered.", type: dict}
     dead_containers: {description: "By task ID, the container that is listed as running without a process.", type: dict, version_added: 2.0.0}
     deleted_mounts: {description: "By task ID, its volumes and bound directories that were deleted since its start.", type: dict, version_added: 2.0.0}
+    owed_hooks: {description: "By service, since when its command after a backup is owed on this host.", type: dict, version_added: 2.0.0}
     ip_forward: {description: Whether the kernel forwards IPv4 packets. Null for a remote engine., type: bool}
     engine_disabled: {description: Whether systemd would not start the engine at boot., type: bool}
     volume_origins: {description: "By name, the device and server, or the plugin, of each volume that has one.", type: dict}

@@ -19,7 +19,17 @@ import yaml
 from conftest import LabFactory
 from helpers import databases, markers
 from helpers.backup import meanwhile, modules, nodes, traces
-from helpers.data import Point, Repository, failure_of, paused, programs_of, replace_all_hosts, typed, volumes, wrapped
+from helpers.data import (
+    Point,
+    Repository,
+    failure_of,
+    held,
+    paused,
+    replace_all_hosts,
+    typed,
+    volumes,
+    wrapped,
+)
 from helpers.databases import LABEL, Writer, assert_sound_copy, recipe_labels
 from helpers.interruption import interruption
 from helpers.restore import identity, local, with_new_tokens
@@ -33,27 +43,6 @@ ROLE = Path(__file__).resolve().parents[2] / "roles/backup_data/tasks/steps.yml"
 #: The tasks of a backup that come after the first change, up to the one that stores the point.
 TASKS = [task["name"] for task in yaml.safe_load(ROLE.read_text())]
 TASKS = TASKS[TASKS.index("Open the repository") : TASKS.index("Store the recovery point, and apply retention") + 1]
-
-#: Wrappers that hold a module at a step, and then create /run/reached. Transfers are real, and slowed down to 64 KiB/s.
-HOLD = "touch /run/reached; while [ -e /run/reached ]; do sleep 0.1; done"
-STEPS = {
-    "pause": ("cp", f'if [ "$1" = --archive ]; then {HOLD}; exit 1; fi'),
-    "copy": ("cp", f'if [ "$1" = --archive ]; then $real "$@"; {HOLD}; exit 1; fi'),
-    "upload": ("restic", 'case " $* " in *" backup "*) set -- --limit-upload=64 "$@"; SOON;; esac'),
-    "download": ("restic", 'case " $* " in *" restore "*) set -- --limit-download=64 "$@"; SOON;; esac'),
-}
-
-
-@contextmanager
-def held(host: Host, step: str) -> Iterator[Path]:
-    """Yield the file that appears when a module on *host* is at *step*."""
-    program, script = STEPS[step]
-    reached = host.disk / "run/reached"
-    try:
-        with wrapped(programs_of(host), program, script.replace("SOON", "(sleep 4; touch /run/reached) >&- 2>&- &\n")):
-            yield reached
-    finally:
-        reached.unlink(missing_ok=True)
 
 
 def command_lines(pids: Iterator[int] | list[int]) -> list[str]:

@@ -378,6 +378,8 @@ class SymptomsInfo:
     wanted_origins: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)  #: only on a manager
     #: By service ID, the removed objects that its spec refers to, such as `secret db`. Only on a manager.
     missing_references: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    #: By service name, since when this host owes one of its tasks the command `after`.
+    owed_hooks: dict[str, str] = dataclasses.field(default_factory=dict)
     #: By task ID, the volumes and bound directories that were deleted since its start.
     deleted_mounts: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     #: By task ID, the container that the engine lists as running, although its process has ended.

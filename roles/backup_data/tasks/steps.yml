@@ -68,6 +68,7 @@
 - name: Copy and upload the data of each node
   quorate.swarm.swarm_data_backup:
     groups: "{{ __backup_data_transfers.steps[inventory_hostname].groups }}"
+    hooks: "{{ __backup_data_transfers.steps[inventory_hostname].hooks }}"
     images: "{{ __backup_data_transfers.steps[inventory_hostname].images }}"
     optional_images: "{{ __backup_data_transfers.steps[inventory_hostname].optional_images }}"
     optional_paths: "{{ __backup_data_transfers.steps[inventory_hostname].optional_paths }}"

@@ -71,6 +71,11 @@ def the_old_volume_of_an_upgrade_is_removed(user):
 
 
 cured_in(CHANGED, "service_left_data", LEFT, "quorate.swarm.bring_back")
+cured_in(
+    "test_data_hooks.py::test_the_next_run_ends_the_maintenance_after_a_power_cut",
+    "backup_hook_owed",
+    f"{CHECKS}overrides.py",
+)
 cured_in("test_health_mounts.py::test_deleted_data_is_restored", "mount_deleted", MOUNTED, "update --force")
 
 

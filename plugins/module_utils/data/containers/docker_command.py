@@ -90,16 +90,38 @@ class DockerCommand:
         refreeze = f'{thaw}; [ "$(timeout 60 {inspect})" = true ] || break; {freeze}'
         return f"for attempt in $(seq 10); do timeout 5 {unpause} && break; {refreeze}; done; {thaw}"
 
+    def find_task_command(self, service: str, pattern: str) -> str:
+        """Build the shell command that prints the running containers of a service whose names match a regular expression."""
+        filters = ["status=running", f"label=com.docker.swarm.service.name={service}", f"name={pattern}"]
+        return shlex.join([*self._docker, "ps", "--quiet", *(f"--filter={text}" for text in filters)])
+
+    def exec_command(self, container: str, text: str, seconds: int) -> str:
+        """Build the shell command that runs a script in a container, which is a word of that shell."""
+        script = Script(text)
+        variables = " ".join(f"{name}={shlex.quote(value)}" for name, value in script.variables.items())
+        start = shlex.join(["timeout", str(seconds), *self._docker, "exec", *_variables(script, {}, ())])
+        return f"{variables} {start} {container} {shlex.join(['sh', *script.check_arguments])}"
+
+    def execute(self, container_id: str, text: str, *, attempted: str, remedy: str) -> None:
+        """Run a script in a running container. It ends if this process does. Raises CopyFailed, which quotes all its output."""
+        with self.dump(container_id, f"exec >&2\n{text}", targets=(), attempted=attempted, remedy=remedy) as output:
+            list(output)
+
     @contextlib.contextmanager
     def dump(
-        self, container_id: str, text: str, *, targets: t.Iterable[str], attempted: str
+        self,
+        container_id: str,
+        text: str,
+        *,
+        targets: t.Iterable[str],
+        attempted: str,
+        remedy: str = "Correct the dump command, or check the service",
     ) -> t.Iterator[t.Iterator[bytes]]:
         """Run a dump script in a running container, and yield its output. Its processes end if the reader does.
 
         Raises CopyFailed at the end of the block, unless the script has succeeded and all its output was read.
         """
         script = Script(text)
-        remedy = "Correct the dump command, or check the service"
         argv = [*self._docker, "exec", "--interactive", *_variables(script, {}, targets), container_id]
         with start_program(
             [*argv, "sh", *script.dump_arguments],

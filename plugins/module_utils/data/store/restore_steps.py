@@ -11,6 +11,7 @@ import typing as t
 from ...encoding import Json
 from ..files.route_plan import parse_route
 from ..files.routes import Waypoint
+from ..volumes.owed_hooks import TaskHook
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,6 +56,7 @@ class SnapshotStep:
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
     optional: bool = False
     other_content: str = "unchecked"
+    hooks: list[TaskHook] = dataclasses.field(default_factory=list)  #: those whose command `after` the data still needs
 
 
 @dataclasses.dataclass(frozen=True)
@@ -86,7 +88,8 @@ def parse_snapshots(option: t.Iterable[Json]) -> list[SnapshotStep]:
     steps = []
     for snapshot in option:
         volumes = [VolumeStep(**{**data, "route": parse_route(data)}) for data in snapshot["data"]]
-        steps.append(SnapshotStep(**{**snapshot, "data": volumes}))
+        hooks = [TaskHook(**hook) for hook in snapshot["hooks"]]
+        steps.append(SnapshotStep(**{**snapshot, "data": volumes, "hooks": hooks}))
     return steps
 
 

@@ -22,7 +22,10 @@ from ...host.id_ranges import NOT_REMAPPED, id_range_of
 DISPOSABLE = "quorate.swarm.disposable"
 #: Service label that selects data for backups. Labels that begin with it and a dot configure them.
 BACKUP = "quorate.swarm.backup"
-BACKUP_SETTINGS = ("recipe", "method", "dump", "dumped", "restore", "check", "image", "exclude")
+BACKUP_SETTINGS = (
+    *("recipe", "method", "dump", "dumped", "restore", "check"),
+    *("before", "after", "timeout", "image", "exclude"),
+)
 
 _NETWORK_FILE_SYSTEMS = re.compile(
     r"(fuse\.)?(nfs4?|cifs|smb3|ceph(-fuse)?|glusterfs|gfs2|ocfs2|lustre|beegfs|gpfs|efs|juicefs|seaweedfs|mfs|sshfs|s3fs|rclone)"

@@ -51,6 +51,7 @@ from ...results.data_backup import DataBackupResult, StoredData, StoredImage
 from ...results.steps import steps_taken
 from ..hosts.task_mounts import covered_mounts, deleted_mounts
 from .file_backup import SMALL_BYTES, FileBackup, FileBackupOutcome
+from .hooks import HookFailed, Hooks
 from .image_backup import store_image
 from .pause import LIVE_LABEL, Pause
 from .upload import Item, Uploads, names_of
@@ -93,6 +94,7 @@ class DataBackup:
         self._volumes = Volumes(host.engine, host.state.path.parent)
         self._uploads = Uploads(host.params, self._volumes.root)
         self._pause = Pause(host)
+        self._hooks = Hooks(host)
         self._result = DataBackupResult()
         self._failures: list[str] = []
 
@@ -103,6 +105,7 @@ class DataBackup:
             if self._params["only_measure"]:
                 return DataBackupResult(new_sizes=[group.new_size for group in self._groups()], changed=False)
             if not self._host.check:
+                self._hooks.run_owed()
                 remove_leftovers(self._volumes, "backup")
             with self._steps.step("open the repository"):
                 self._uploads.open(check=self._host.check)  # before any application is paused
@@ -116,6 +119,7 @@ class DataBackup:
         self._result.pauses = self._pause.spans
         self._result.steps = steps_taken(self._steps)
         self._result.paused = max((span.seconds for span in self._pause.spans), default=0.0)
+        self._failures += self._hooks.failures
         if self._failures:
             self._host.report(self._result)
             raise CopyFailed("back up all data of this node", say.join(" ", self._failures))
@@ -200,7 +204,17 @@ class DataBackup:
     def _store_groups(self, groups: t.Iterable[_UploadGroup]) -> None:
         for group in groups:
             with self._record_failure():
-                self._store_files(group.method, group.items)
+                self._store_files_of_sound_hooks(group.method, group.items)
+
+    def _store_files_of_sound_hooks(self, method: str, items: t.Sequence[Item]) -> None:
+        """Store files. If the command `before` of a task fails, the others that were to be copied with it go on without its data."""
+        while items:
+            try:
+                self._store_files(method, items)
+                return
+            except HookFailed as failed:
+                self._failures.append(str(failed.error))
+                items = [item for item in items if item.location.data.source not in failed.hook.sources]
 
     def _store_small(self, groups: t.Sequence[_UploadGroup]) -> None:
         """Upload small groups in parallel, because each mostly waits for restic to start.
@@ -224,11 +238,12 @@ class DataBackup:
         ):
             for group in groups:
                 with self._record_failure(), self._explain_errors(group.items):
-                    backup = FileBackup(self._host, self._volumes, self._uploads, self._pause, group.items)
+                    backup = self._file_backup(group.items)
                     paths = {item.location.path for item in group.items}
                     # A workspace is named after its data, and may lie inside the data of another group.
                     overlaps = any(paths_overlap(str(path), str(other)) for path in paths for other in seen)
-                    if backup.is_small and group.method == "pause" and not (self._host.check or overlaps):
+                    runs_alone = self._host.check or overlaps or self._hooks.of(group.items)
+                    if backup.is_small and group.method == "pause" and not runs_alone:
                         seen |= paths
                         copied.append((group, backup.copy_small(cleanup)))
                     else:
@@ -251,6 +266,8 @@ class DataBackup:
             yield
         except DaemonFailed:  # the dead man's switch acts when this process ends
             raise
+        except HookFailed as failed:
+            self._failures.append(str(failed.error))
         except SwarmError as error:
             self._failures.append(str(error))
 
@@ -319,14 +336,21 @@ class DataBackup:
         command = say.playbook("restore_data", {"restore_data": location.data.selector})
         return say.text("If it was deleted, restore it: {}", command)
 
+    def _file_backup(self, items: t.Sequence[Item]) -> FileBackup:
+        return FileBackup(self._host, self._volumes, self._uploads, self._pause, self._hooks, items)
+
     def _store_files(self, method: str, items: t.Sequence[Item]) -> None:
         with self._explain_errors(items):
-            backup = FileBackup(self._host, self._volumes, self._uploads, self._pause, items)
+            backup = self._file_backup(items)
             if self._host.check:
                 if method == "pause":
                     backup.predict()
                 return
-            self._record_files(method, backup.store_consistent() if method == "pause" else backup.store_live())
+            if method == "pause":
+                self._record_files(method, backup.store_consistent())
+            else:
+                with self._hooks.around(items):  # a live copy is safe only once it is uploaded
+                    self._record_files(method, backup.store_live())
             if backup.fallback:
                 self._result.notes.append(f"All files of {names_of(items)} were copied. " + backup.fallback)
 
@@ -356,7 +380,7 @@ class DataBackup:
 
     def _store_dump_or_files(self, group: Json, items: t.Sequence[Item], *, share: float) -> None:
         try:
-            with _name_data_in_errors(items):
+            with _name_data_in_errors(items), self._hooks.around(items):
                 self._store_dump(group, items, share=share)
         except (CopyFailed, Refused, EngineError) as error:
             if not group["fallback"]:

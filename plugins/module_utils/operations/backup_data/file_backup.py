@@ -25,6 +25,7 @@ from ...host.disk import room
 from ...module import Host
 from ...moment import moment_text
 from .changes_copy import ChangesCopy, Unproven
+from .hooks import Hooks
 from .local_copy import Cost, FullCopy
 from .pause import Pause
 from .pause_forecast import Forecast, Need
@@ -63,13 +64,16 @@ def _are_small(items: t.Sequence[Item]) -> bool:
 
 
 class FileBackup:
-    """The file backup of one group. Its methods raise SwarmError or OSError."""
+    """The file backup of one group. Its methods raise SwarmError, OSError or HookFailed."""
 
-    def __init__(self, host: Host, volumes: Volumes, uploads: Uploads, pause: Pause, items: t.Sequence[Item]) -> None:
+    def __init__(
+        self, host: Host, volumes: Volumes, uploads: Uploads, pause: Pause, hooks: Hooks, items: t.Sequence[Item]
+    ) -> None:
         self._host = host
         self._steps = host.steps
         self._uploads = uploads
         self._pause = pause
+        self._hooks = hooks
         self._items = items
         self._workspaces = {item.location.data: Workspace.for_backup(volumes, item.location) for item in items}
         self._names = names_of(items)
@@ -119,7 +123,7 @@ class FileBackup:
         while True:
             passes += 1
             may_repeat = bool(self._trees) and passes < _MOST_PASSES
-            if self._pass_and_check_idle():
+            if self._pass_and_check_idle() and not self._hooks.of(self._items):  # a hook may change idle files
                 if all(tree.is_whole for tree in self._trees.values()):
                     return list(map(self._unpaused, self._items))
                 if may_repeat:
@@ -145,8 +149,8 @@ class FileBackup:
         return self._copy_during_pause(copies)
 
     def _copy_during_pause(self, copies: t.Sequence[FullCopy | ChangesCopy]) -> Upload:
-        created = moment_text()
-        with self._steps.step("pause and copy"):
+        with self._hooks.around(self._items), self._steps.step("pause and copy"):
+            created = moment_text()
             changed = self._pause.copy(copies, timeout=self._uploads.seconds(self._names))
 
         def upload() -> list[FileBackupOutcome]:

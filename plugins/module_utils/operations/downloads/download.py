@@ -21,6 +21,7 @@ from ...data.store.repository import DataRepository
 from ...data.store.restore_steps import ImageStep, ImageVariant, SnapshotStep, VolumeStep, parse_images
 from ...data.store.streams import deliver
 from ...data.volumes.locations import DATA_OPTIONS
+from ...data.volumes.owed_hooks import HOOK_OPTIONS
 from ...engine.client import Engine
 from ...errors import BadCopy, CopyFailed, Refused
 from ...host.id_ranges import id_range_of, range_problem
@@ -38,6 +39,7 @@ _SNAPSHOT: dict[str, t.Any] = {
         "choices": ["unchecked", "fail", "keep", "set_aside", "set_aside_unrelated", "replace"],
         "default": "unchecked",
     },
+    "hooks": {"type": "list", "elements": "dict", "default": [], "options": HOOK_OPTIONS},
     "restore": {"type": "str", "default": ""},
     "image": {"type": "str", "default": ""},
     "user": {"type": "str", "default": ""},

@@ -12,6 +12,8 @@ import time
 import typing as t
 from pathlib import Path
 
+from ...data.volumes.lock import holder
+from ...data.volumes.owed_hooks import owed_hooks
 from ...data.volumes.successors import source_of
 from ...encoding import Json
 from ...engine.client import QUICK, Engine
@@ -45,8 +47,16 @@ def host_symptoms(host: Host, services: t.Iterable[Json]) -> SymptomsInfo:
         engine_disabled=has_unit and boot.is_disabled(host.run, host.params["service_name"]),
         volume_origins=actual_origins(volumes_of(host.engine)),
         wanted_origins=wanted_origins(services),
+        owed_hooks=_owed_hooks(host.state.path.parent),
         missing_references=missing_references(host.engine, services),
     )
+
+
+def _owed_hooks(data_root: Path) -> dict[str, str]:
+    """Return by service since when its command `after` is owed. While a backup runs, that is as it should be."""
+    owed = {hook.service: since for hook, since in owed_hooks(data_root)}
+    run = holder() if owed else None
+    return {} if run and run.expires_in is None else owed
 
 
 def symptom_facts(engine: Engine) -> SymptomsInfo:

@@ -31,6 +31,7 @@ from ...host.time_limit import GRACE
 from ...module import Host
 from ...moment import moment
 from ...results.data_restore import DataRestoreResult
+from ..hosts.hook_guard import HookGuard
 from .cancel import CANCEL_STEPS
 from .failures import is_interruption
 from .in_place import undo_tags
@@ -103,6 +104,8 @@ class _DataRestore:
         plan = self._plan
         if not self._context.host.check:
             self._hold_back_used()
+            for hook in (hook for entry in plan.wanted for hook in entry.download.snapshot.hooks):
+                HookGuard(self._context.host).arm(hook, may_interrupt=False)
             self._put_in_place()
             self._recorder.record_lineages()
         unavailable = [entry for entry in plan.entries.values() if entry.problem] + plan.postponed

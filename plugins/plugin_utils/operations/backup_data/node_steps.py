@@ -9,6 +9,7 @@ import dataclasses
 import functools
 import typing as t
 
+from ....module_utils.data.volumes.owed_hooks import TaskHook
 from ....module_utils.engine.services.storage import LocalData
 from ....module_utils.results.data_backup import DataBackupResult
 from ...stores.points.point.data_snapshots import DATA_TAG, SEALING_TAG
@@ -63,6 +64,7 @@ class NodeBackupStep:
     extra_images: list[ExtraImageStep]
     image_snapshots: dict[str, str]
     store: str
+    hooks: list[TaskHook]
 
 
 class Room:
@@ -138,8 +140,22 @@ def node_steps(point: NewPoint) -> dict[str, NodeBackupStep]:
             extra,
             _earlier_images(point, node_id),
             point.store_of(node_id),
+            list(_hooks(point, node_id)),
         )
     return steps
+
+
+def _hooks(point: NewPoint, node_id: str) -> t.Iterator[TaskHook]:
+    """Yield the hooks of a node's tasks, also of those without selected data: the node may still owe them a command."""
+    selection = point.selection
+    for name, settings in selection.settings.items():
+        for slot in selection.swarm.services[name].slots_on(node_id) if settings.has_hooks else ():
+            sources = [
+                item.data.source
+                for item in selection.wanted
+                if item.node.id == node_id and any(use.service == name and slot in use.slots for use in item.writers)
+            ]
+            yield TaskHook(name, slot, settings.before, settings.after, settings.timeout, sources)
 
 
 def _earlier_images(point: NewPoint, node_id: str) -> dict[str, str]:

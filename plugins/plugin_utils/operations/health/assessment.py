@@ -95,6 +95,7 @@ CHECKS: tuple[t.Callable[[Context], Findings], ...] = (
     moves.check_unfinished_move,
     moves.check_undone_moves,
     overrides.check_temporary_changes,
+    overrides.check_owed_hooks,
     certificates.check_node_certificates,
     certificates.check_root_ca_expiry,
     certificates.check_root_rotation,

@@ -56,6 +56,16 @@ def check_temporary_changes(context: Context) -> Findings:
     yield from _guarded_volumes(context)
 
 
+def check_owed_hooks(context: Context) -> Findings:
+    names = {service["Spec"]["Name"] for service in context.workloads.services}
+    for host, info in sorted(context.swarm.infos.items()):
+        owed = info.facts.symptoms.owed_hooks if info.facts.symptoms else {}
+        for name in sorted(names.intersection(owed)):
+            what = f"its command after a backup is owed on {host} since {owed[name]}, so it may still be in maintenance"
+            remedy = say.text(t"A backup runs that command first: {context.limited(say.playbook('backup_data'))}")
+            yield Finding("backup_hook_owed", "error", what, name, remedy=remedy)
+
+
 def _guarded_volumes(context: Context) -> Findings:
     for host, storage in sorted(context.storage.items()):
         if storage.guarded:

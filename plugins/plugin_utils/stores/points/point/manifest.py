@@ -208,6 +208,8 @@ class PointService:
     #: The variables that say where its data is. None in version 1, which did not record them.
     environment: dict[str, str] | None = None
     is_job: bool = False  #: whether it runs to completion, and so may run on another node each time
+    after: str = ""  #: the command that has followed the copy of its data
+    timeout: int = 0  #: its seconds
 
 
 @dataclasses.dataclass(frozen=True)

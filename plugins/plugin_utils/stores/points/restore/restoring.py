@@ -20,7 +20,7 @@ from ....framework.planning.plan import Plan, Play
 from ..choice.target import RestoreTarget
 from ..point.manifest import Copy, Point, SavedImage, excluding
 from ..point.task_names import task_names
-from ..sources.commands import has_restore_command, restore_command
+from ..sources.commands import has_restore_command, hooks_after_restore, restore_command
 from .choice_lines import older_data
 from .commands import restore_data_command
 from .host_routes import HostRoutes, RouteStep
@@ -200,7 +200,8 @@ def snapshot_step(
     first = targets[0].copy
     name = dumping_service(point, first)
     data = [_volume_step(target, name) for target in targets]
-    step = SnapshotStep(first.snapshot, first.entry, data, other_content=targets[0].other_content)
+    hooks = [hook for target in targets for hook in hooks_after_restore(play, point, target.copy)]
+    step = SnapshotStep(first.snapshot, first.entry, data, other_content=targets[0].other_content, hooks=hooks)
     if not name:
         return dataclasses.replace(step, optional=targets[0].is_optional)
     command = restore_command(play, point, name, (environments or {}).get(name))

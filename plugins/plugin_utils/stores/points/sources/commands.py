@@ -12,9 +12,10 @@ import dataclasses
 import typing as t
 
 from .....module_utils import say
+from .....module_utils.data.volumes.owed_hooks import TaskHook
 from .....module_utils.results.data_info import ServiceDataInfo
 from ....framework.planning.plan import Play
-from ..point.manifest import Point, PointService
+from ..point.manifest import Copy, Point, PointService
 from . import pasted_examples, recipes
 from .recipes import RECIPES
 from .settings import ServiceSettings, overrides_of
@@ -47,7 +48,20 @@ def recorded_service(facts: ServiceDataInfo, settings: ServiceSettings) -> Point
         recipe=f"{settings.recipe}/{recipes.FORMAT}" if settings.dumps_by_recipe else settings.recipe,
         environment=facts.environment,
         is_job=facts.may_change_nodes,
+        after=settings.after,
+        timeout=settings.timeout if settings.after else 0,
     )
+
+
+def hooks_after_restore(play: Play, point: Point, copy: Copy) -> list[TaskHook]:
+    """Return the commands `after` that a copy's tasks are owed when it is restored: it was made after their commands `before`."""
+    hooks = []
+    for use in copy.uses:
+        service = point.services.get(use.service)
+        if service and service.after and not use.read_only:
+            after = str(overrides_of(play.shared.swarm_data_services, use.service).get("after") or service.after)
+            hooks += [TaskHook(use.service, slot, after=after, timeout=service.timeout) for slot in use.slots]
+    return hooks
 
 
 def dumped_targets(facts: ServiceDataInfo, settings: ServiceSettings, targets: t.Collection[str]) -> list[str]:

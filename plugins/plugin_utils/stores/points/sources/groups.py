@@ -73,10 +73,12 @@ class NodeGroups:
         self.notes += filter(None, map(self._unpaused_note, rest))
         # One server that does not answer must not fail other data.
         self.groups += [BackupGroup("live", [item.data]) for item in rest if item.remote and self._is_live(item)]
-        live = [item.data for item in rest if not item.remote and self._is_live(item)]
-        if live:
-            self.groups.append(BackupGroup("live", live))
-        self.groups += _pause_groups([item for item in rest if not self._is_live(item)])
+        live = [item for item in rest if not item.remote and self._is_live(item)]
+        if unhooked := [item.data for item in live if not self._has_hooks(item)]:
+            self.groups.append(BackupGroup("live", unhooked))
+        # A task's command `after` must not wait for the uploads of other services.
+        self.groups += _linked_groups("live", [item for item in live if self._has_hooks(item)])
+        self.groups += _linked_groups("pause", [item for item in rest if not self._is_live(item)])
         self.excludes = {item.key: self._excludes(item, exclusion) for item in wanted}
 
     def _excludes(self, item: DataItem, exclusion: Exclusion) -> list[str]:
@@ -84,6 +86,9 @@ class NodeGroups:
             exclusion.note_dump(item)
             return []
         return exclusion.patterns(item, self._parts(item), self._standalone_writers(item))
+
+    def _has_hooks(self, item: DataItem) -> bool:
+        return any(self._settings[use.service].has_hooks for use in item.writers)
 
     def _is_live(self, item: DataItem) -> bool:
         storage = self._network.get(item.data)
@@ -195,12 +200,12 @@ def _keeps_crashing(facts: ServiceDataInfo) -> bool:
     return facts.activity is Activity.FAILING or any(count > 1 for count in crashes.values())
 
 
-def _pause_groups(items: t.Sequence[DataItem]) -> list[BackupGroup]:
+def _linked_groups(method: str, items: t.Sequence[DataItem]) -> list[BackupGroup]:
     """Group the items that share a writing task or container, directly or transitively."""
     writers = [_writers_of(item) for item in items]
     groups = []
     for positions in linked(writers):
-        groups.append(BackupGroup("pause", [items[position].data for position in positions]))
+        groups.append(BackupGroup(method, [items[position].data for position in positions]))
     return groups
 
 

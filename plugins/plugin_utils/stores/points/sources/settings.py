@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import dataclasses
 import posixpath
+import re
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE, BOOLEANS_TRUE
 
+from .....module_utils.data.volumes.owed_hooks import DEFAULT_TIMEOUT
 from .....module_utils.encoding import Json
 from .....module_utils.engine.services.storage import BACKUP, BACKUP_SETTINGS, LocalData, is_named
 from .....module_utils.errors import Refused
@@ -74,10 +76,17 @@ class ServiceSettings:
     dumped: tuple[str, ...] = ()  #: the mount targets that the dump stands for
     restore: str = ""  #: its own command only, as is check
     check: str = ""
+    before: str = ""  #: runs in each task before its data is copied
+    after: str = ""
+    timeout: int = DEFAULT_TIMEOUT  #: seconds for each of these two
     image: bool | None = None  #: None if it is not given
     exclude: tuple[str, ...] = ()  #: patterns as given, for the paths in its containers
     note: str = ""  #: where the backup deviates from these settings, or may not do what the user expects
     problem: str = ""  #: why it cannot be backed up as configured
+
+    @property
+    def has_hooks(self) -> bool:
+        return bool(self.before or self.after)
 
     @classmethod
     def of(cls, name: str, label: str | None, given: Json, services: Json | None = None) -> ServiceSettings:
@@ -91,20 +100,24 @@ class ServiceSettings:
         patterns = tuple(parse_list(label)) if label and is_selected is None else ()
 
         dump, restore, check = (str(given.get(key) or "") for key in ("dump", "restore", "check"))
-        method = str(given.get("method") or ("dump" if dump or recipe else "pause")).strip().lower()
+        has_recipe_dump = bool(recipe) and (recipe not in RECIPES or RECIPES[recipe].has_dump)
+        method = str(given.get("method") or ("dump" if dump or has_recipe_dump else "pause")).strip().lower()
         note = ""
         if method == "dump" and dump:
             example, note = pasted_examples.review_dump(name, recipe, dump, restore)
             if example:
                 recipe = example
+                has_recipe_dump = True
                 dump = ""
                 restore = ""
-        dumps_by_recipe = method == "dump" and recipe in RECIPES and not dump
+        dumps_by_recipe = method == "dump" and recipe in RECIPES and has_recipe_dump and not dump
         if dumps_by_recipe and pasted_examples.recipe_for("restore", restore):
             restore = ""  # it cannot read the recipe's dump
 
         problems = _problems(given, recipe, method)
-        if method == "dump" and not dumps_by_recipe and (dump or not recipe) and not (dump and restore):
+        if method == "dump" and recipe and not (has_recipe_dump or dump):
+            problems.append(f"the recipe {recipe} has no dump, because only its paused copy is consistent")
+        elif method == "dump" and not dumps_by_recipe and (dump or not recipe) and not (dump and restore):
             problems.append("the method dump needs both a dump and a restore command, or only a recipe")
         remedy = f"Correct its labels {BACKUP}.*, or swarm_data_services"
         problem = Refused(f"use the settings of service {name}", "; ".join(problems), remedy)
@@ -118,6 +131,9 @@ class ServiceSettings:
             dumped=tuple(map(posixpath.normpath, parse_list(given.get("dumped")))),
             restore=restore,
             check=check,
+            before=str(given.get("before") or ""),
+            after=str(given.get("after") or ""),
+            timeout=_seconds(given.get("timeout")) or DEFAULT_TIMEOUT,
             image=_boolean(given.get("image")),
             exclude=tuple(map(str, parse_list(given.get("exclude")))),
             note=note,
@@ -132,6 +148,8 @@ def _problems(given: t.Mapping[str, t.Any], recipe: str, method: str) -> list[st
         problems.append(f"the recipe is {recipe!r} instead of {', '.join(RECIPES)}")
     if method not in _METHODS:
         problems.append(f"the method is {method!r} instead of {', '.join(_METHODS)}")
+    if not _seconds(given.get("timeout", DEFAULT_TIMEOUT)):
+        problems.append("timeout is not a number of seconds, such as 600")
     if _boolean(given.get("image", False)) is None:
         problems.append("image is neither true nor false")
     return problems
@@ -144,6 +162,12 @@ def overrides_of(services: t.Mapping[str, t.Any], name: str) -> t.Mapping[str, t
         remedy = f"Give a dictionary with any of {', '.join(BACKUP_SETTINGS)}"
         raise Refused(f"use the entry {name} of swarm_data_services", "it is not a dictionary", remedy)
     return entry
+
+
+def _seconds(value: t.Any) -> int:
+    """Parse a number of seconds; 0 if it is none."""
+    text = str(value).strip()
+    return int(text) if re.fullmatch(r"[0-9]{1,7}", text) else 0
 
 
 def _boolean(value: t.Any) -> bool | None:

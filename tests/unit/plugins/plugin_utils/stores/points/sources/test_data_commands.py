@@ -14,14 +14,16 @@ from ansible_collections.quorate.swarm.plugins.module_utils.engine.services.data
     data_environment,
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.results.data_info import ServiceDataInfo
-from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import PointService
+from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.point.manifest import PointService, Use
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources import commands
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.recipes import RECIPES
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.sources.settings import ServiceSettings
+from ansible_collections.quorate.swarm.tests.unit.data_swarms import copy_of
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 from ansible_collections.quorate.swarm.tests.unit.pasted_examples import example
 from ansible_collections.quorate.swarm.tests.unit.recovery_points import point
 
+OF_FIRST_RELEASE = ("postgresql", "mariadb", "sqlite")
 BELOW = {"PGDATA": "/var/lib/postgresql/data/pgdata"}
 
 
@@ -55,7 +57,7 @@ def check(service, /, **overrides):
     return commands.check_command(*arguments(service, overrides), service.environment)
 
 
-@pytest.mark.parametrize("name", RECIPES)
+@pytest.mark.parametrize("name", ["postgresql", "mariadb", "mysql", "sqlite"])
 def test_a_manifest_has_only_the_name_of_a_recipe(name):
     service = recorded({"recipe": name}, BELOW)
     assert (service.recipe, service.restore, service.check) == (f"{name}/1", "", "")
@@ -70,6 +72,24 @@ def test_a_manifest_has_only_the_name_of_a_recipe(name):
 def test_a_recipe_selects_its_service_unless_the_label_decides(label, is_selected, patterns):
     found = ServiceSettings.of("db", label, {"recipe": " SQLite"})
     assert (found.is_selected, found.patterns, found.method) == (is_selected, patterns, "dump")
+
+
+def test_mongodb_is_paused_and_checked_unless_it_has_its_own_dump():
+    assert ServiceSettings.of("db", None, {"recipe": "mongodb"}).method == "pause"
+    service = recorded({"recipe": "mongodb"})
+    assert not commands.has_restore_command(service)
+    assert check(service).script == RECIPES["mongodb"].script("check")
+    assert restore(recorded({"recipe": "mongodb", "dump": "out", "restore": "in"})).script == "in"
+
+
+def test_restored_data_is_owed_the_second_command_in_each_task_that_wrote_to_it():
+    service = recorded({"before": "on", "after": "off", "timeout": "20"})
+    uses = [Use("db", "data", "/data", [1, 2]), Use("db", "data", "/copy", [3], read_only=True)]
+    copy = copy_of("data", "w1", *uses)
+    owed = commands.hooks_after_restore(*arguments(service, {})[:2], copy)
+    assert [(str(hook), hook.after, hook.timeout) for hook in owed] == [("db.1", "off", 20), ("db.2", "off", 20)]
+    assert commands.hooks_after_restore(*arguments(service, {"after": "corrected"})[:2], copy)[0].after == "corrected"
+    assert commands.hooks_after_restore(*arguments(recorded({"before": "on"}), {})[:2], copy) == []
 
 
 def test_a_paused_copy_keeps_the_check_of_the_recipe():
@@ -90,7 +110,12 @@ def test_own_commands_replace_those_of_the_recipe_and_run_as_the_user_of_the_ser
 @pytest.mark.parametrize(
     ("given", "problem"),
     [
-        ({"recipe": "postgres"}, "the recipe is 'postgres' instead of postgresql, mariadb, sqlite. Correct"),
+        (
+            {"recipe": "postgres"},
+            "the recipe is 'postgres' instead of postgresql, mariadb, mysql, mongodb, sqlite. Correct",
+        ),
+        ({"recipe": "mongodb", "method": "dump"}, "only its paused copy is consistent"),
+        ({"before": "on", "timeout": "5m"}, "timeout is not a number of seconds"),
         ({"recipe": "sqlite", "dump": "out"}, "needs both a dump and a restore command"),
         ({"method": "dump"}, "needs both a dump and a restore command"),
     ],
@@ -130,7 +155,7 @@ def test_only_the_paths_of_a_service_are_recorded(words):
     assert data_environment({"TaskTemplate": {"ContainerSpec": container}}) == {"PGDATA": "/pg", DATADIR: "/db"}
 
 
-@pytest.mark.parametrize("name", RECIPES)
+@pytest.mark.parametrize("name", OF_FIRST_RELEASE)
 def test_pasted_examples_are_replaced_with_the_recipe(name):
     given = {key: "# ours\n" + text.replace("\n", "\n  ") for key, text in example(name).items()}
     if name == "sqlite":
@@ -142,7 +167,7 @@ def test_pasted_examples_are_replaced_with_the_recipe(name):
     assert restore(recorded(given), **given).script == RECIPES[name].script("restore")
 
 
-@pytest.mark.parametrize("name", RECIPES)
+@pytest.mark.parametrize("name", OF_FIRST_RELEASE)
 def test_edited_examples_run_as_they_are_with_a_warning(name):
     given = {**example(name), "dump": example(name)["dump"] + "echo done >&2"}
     settings = ServiceSettings.of("db", None, given)
@@ -176,4 +201,4 @@ def test_the_check_of_the_postgresql_example_searches_for_the_database_of_an_old
 def test_the_inventory_adds_the_check_of_a_recipe_to_an_old_point():
     assert check(first_release("")) is None
     assert check(first_release(""), recipe="sqlite").script == RECIPES["sqlite"].script("check")
-    assert "has only postgresql, mariadb, sqlite" in check(first_release(""), recipe="redis").refusal
+    assert "has only postgresql, mariadb, mysql, mongodb, sqlite" in check(first_release(""), recipe="redis").refusal

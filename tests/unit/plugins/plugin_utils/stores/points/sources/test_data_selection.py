@@ -146,6 +146,12 @@ def test_volumes_that_share_a_writer_are_copied_at_one_moment():
     assert [names for dummy, names in found] == [["archive", "tables", "wal"], ["reports"], ["q1"], ["q2"]]
 
 
+def test_a_live_copy_with_commands_does_not_wait_for_other_services():
+    apps = app("a", "a", method="live"), app("b", "b", method="live", after="off"), app("c", "c", method="live")
+    found = select(*apps, volumes={"w1": ["a", "b", "c"]}, swarm_data_select=["all"])
+    assert groups(found) == [("live", ["a", "c"]), ("live", ["b"])]
+
+
 def test_a_copy_is_live_only_if_all_writers_allow_it():
     apps = app("a", "own", "common", method="live"), app("b", "common")
     found = select(*apps, volumes={"w1": ["own", "common"]}, swarm_data_select=["all"])

@@ -12,8 +12,8 @@ version_added: 1.1.0
 short_description: "Internal: whether to send a heartbeat"
 description:
   - Internal. The roles of this collection use it to skip the tasks of the heartbeat once for all hosts.
-  - It is true if a host of the play has C(swarm_heartbeat_url) or C(swarm_heartbeat_failure_url), except in check mode
-    and in a role that another role of this collection includes. It does not read the URL.
+  - It is true if a host of the play has C(swarm_heartbeat_url), C(swarm_heartbeat_failure_url) or C(swarm_notify_urls), except in
+    check mode and in a role that another role of this collection includes. It does not read the URL.
 """
 
 EXAMPLES = r"""

@@ -15,6 +15,7 @@ description:
   - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - It requests the URL in the variable C(swarm_heartbeat_url), with the outcome that the role has registered.
     A failure goes to C(swarm_heartbeat_failure_url) instead, if that is set.
+  - It sends a failure, and the next success, to the Apprise URLs in C(swarm_notify_urls).
   - A request that fails is a warning. In check mode nothing is sent.
 extends_documentation_fragment:
   - quorate.swarm.attributes

@@ -223,7 +223,7 @@ WITHOUT_VALUE = {
         bring_nodes_back_before bring_nodes_back_former bring_nodes_back_known bring_nodes_back_settings
         bring_nodes_back_successors move_manager_former
     """,
-    "It is read together with swarm_heartbeat_url.": "swarm_heartbeat_failure_url",
+    "It is read together with swarm_heartbeat_url.": "swarm_heartbeat_failure_url swarm_notify_urls",
     "The simulated runs have one vault secret.": "unlock_key_escrow_vault_id",
     "It needs a program that the simulated controller lacks.": """
         swarm_archive_age_identity swarm_archive_restic swarm_backup_former_passwords swarm_escrow_program

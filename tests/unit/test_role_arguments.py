@@ -83,7 +83,9 @@ def test_variables_of_a_role_bear_its_name(role: str) -> None:
 def test_secrets_are_marked(role: str) -> None:
     marked = {name for name, option in options_of(role).items() if option.get("no_log")}
     texts = {name for name, option in options_of(role).items() if option["type"] != "bool"}
-    assert marked == {name for name in texts if re.search("_(key|token|password|heartbeat_(failure_)?url)s?$", name)}
+    assert marked == {
+        name for name in texts if re.search("_(key|token|password|(heartbeat|heartbeat_failure|notify)_url)s?$", name)
+    }
 
 
 @pytest.mark.parametrize("role", [role for role in ROLES if role != "swarm"])

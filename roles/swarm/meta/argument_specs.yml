@@ -281,7 +281,7 @@ argument_specs:
         default: ""
         version_added: 1.1.0
   heartbeat:
-    short_description: The heartbeat of backups
+    short_description: Heartbeat and notifications of backups
     description:
       - This entry point only documents the variables, and cannot be called.
     options:
@@ -299,6 +299,15 @@ argument_specs:
         type: str
         no_log: true
         default: ""
+        version_added: 2.0.0
+      swarm_notify_urls:
+        description:
+          - Apprise URLs that get a message when a backup or verification fails, and when it next succeeds.
+            They are secrets.
+        type: list
+        elements: str
+        no_log: true
+        default: []
         version_added: 2.0.0
   data:
     short_description: Settings of data backups

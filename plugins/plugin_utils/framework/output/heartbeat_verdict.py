@@ -37,8 +37,8 @@ OPERATIONS = {
 }
 
 
-def failure_reason(operation: str, hosts: t.Mapping[str, Variables], active: t.Container[str]) -> str:
-    """Say why the run has failed. That is empty only if the role's report has no failure, and each host that began has finished.
+def failures_of(operation: str, hosts: t.Mapping[str, Variables], active: t.Container[str]) -> list[str]:
+    """Say why the run has failed. The list is empty only if the role's report has no failure, and each host that began has finished.
 
     Args:
         operation: The role.
@@ -50,20 +50,20 @@ def failure_reason(operation: str, hosts: t.Mapping[str, Variables], active: t.C
     for known in arrived.values():
         for name in _ENTRY_CHECKS:
             if known.get(name, {}).get("failed"):
-                return str(message_of(known[name]))
+                return [str(message_of(known[name]))]
     report = next(filter(None, (_current_report(names, known) for known in arrived.values())), None)
     if report and report["failures"]:
-        return " ".join(report["failures"])
+        return list(report["failures"])
     if not report:
         for known in arrived.values():
             if error := _last_error(operation, known):
-                return error
+                return [error]
     if failed := [host for host, known in arrived.items() if known[STATE] != "finished"]:
-        return f"a task failed on {abridged(failed)}. See the output of the run."
+        return [f"a task failed on {abridged(failed)}. See the output of the run."]
     began = [host for host, known in hosts.items() if names.first in known]
     if lost := [host for host in began if host not in arrived and host not in active]:
-        return f"{abridged(lost)} failed or became unreachable."
-    return "" if report else "the run ended without a report."
+        return [f"{abridged(lost)} failed or became unreachable."]
+    return [] if report else ["the run ended without a report."]
 
 
 def good_hosts(operation: str, hosts: t.Mapping[str, Variables]) -> set[str]:

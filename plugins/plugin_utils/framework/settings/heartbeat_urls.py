@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds out whether a run sends a heartbeat, and to which URLs."""
+"""Finds out whether a run sends a heartbeat or notifications, and to which URLs."""
 
 from __future__ import annotations
 
@@ -17,8 +17,12 @@ from .resolver import Settings
 
 VARIABLE = "swarm_heartbeat_url"
 FAILURE_VARIABLE = "swarm_heartbeat_failure_url"
+NOTIFY_VARIABLE = "swarm_notify_urls"
+VARIABLES = (VARIABLE, FAILURE_VARIABLE, NOTIFY_VARIABLE)
+#: With this variable in its environment, a run also notifies of a success, and fails if a report does not arrive.
+TEST_ALERT = "QUORATE_SWARM_TEST_ALERT"
 UNREADABLE = Refused(
-    f"read {VARIABLE} or {FAILURE_VARIABLE}",
+    f"read {VARIABLE}, {FAILURE_VARIABLE} or {NOTIFY_VARIABLE}",
     "its template is invalid or uses an undefined variable, or it cannot be decrypted",
     "Correct it, or give the vault password",
 )
@@ -40,12 +44,12 @@ class HeartbeatUrls:
 
 
 def is_wanted(settings: Settings) -> bool:
-    """Whether the running role reports to a monitor. It renders and decrypts nothing, and so cannot fail the run."""
+    """Whether the running role reports to a monitor or to people. It renders and decrypts nothing, and so cannot fail the run."""
     is_part_of_another_role = len(set(settings.roles)) > 1
     if is_part_of_another_role or settings.variables.get("ansible_check_mode"):
         return False
     scopes = [settings.variables, *host_variables(settings).values()]
-    return any(VARIABLE in known or FAILURE_VARIABLE in known for known in scopes)
+    return any(name in known for known in scopes for name in VARIABLES)
 
 
 def host_variables(settings: Settings) -> dict[str, t.Mapping[str, t.Any]]:
@@ -69,6 +73,26 @@ def urls_of(settings: Settings) -> HeartbeatUrls:
         except AnsibleError:  # its text quotes the value
             is_complete = False
     return HeartbeatUrls(_hosts_by_monitor(of_hosts), are_shared, is_complete)
+
+
+def notify_urls(settings: Settings) -> tuple[str, ...]:
+    """Return a host's Apprise URLs, from a list or from text. A URL may contain commas, but no spaces. Raises AnsibleError."""
+    value = settings.get(NOTIFY_VARIABLE)
+    entries = value if isinstance(value, list) else [value]
+    return tuple(unquoted(word) for entry in entries if entry for word in str(entry).split())
+
+
+def notified_hosts(settings: Settings) -> tuple[dict[tuple[str, ...], list[str]], bool]:
+    """Group the play's hosts by their Apprise URLs. Also returns whether the value of every host could be read."""
+    hosts: dict[tuple[str, ...], list[str]] = {}
+    is_complete = True
+    for host in host_variables(settings):
+        try:
+            if urls := notify_urls(settings.for_host(host)):
+                hosts.setdefault(urls, []).append(host)
+        except AnsibleError:  # its text quotes the value
+            is_complete = False
+    return hosts, is_complete
 
 
 def _hosts_by_monitor(of_hosts: dict[str, MonitorUrls]) -> dict[MonitorUrls, list[str]]:

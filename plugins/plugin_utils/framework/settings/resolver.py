@@ -36,7 +36,9 @@ WITH_SECRETS = frozenset(
 
 _COLLECTION = "quorate.swarm."
 #: Keys and passwords have their own parsers, and the arguments of a command are passed on unchanged.
-_VERBATIM_LISTS = frozenset({"schedule_arguments", "swarm_backup_former_passwords", "swarm_unlock_keys"})
+_VERBATIM_LISTS = frozenset(
+    {"schedule_arguments", "swarm_backup_former_passwords", "swarm_notify_urls", "swarm_unlock_keys"}
+)
 #: Endings of the lists whose items contain no spaces.
 _LISTS_OF_NAMES = ("_findings", "_hosts", "_jobs", "_managers", "_nodes", "_services")
 #: They describe the engine of one host.

@@ -19,7 +19,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.hea
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat_verdict import (
     STATE,
-    failure_reason,
+    failures_of,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.heartbeat_urls import MonitorUrls
 from ansible_collections.quorate.swarm.tests.unit.fake_monitor import TOKEN, running_monitor
@@ -147,7 +147,7 @@ GOOD = {
     ],
 )
 def test_success_needs_a_current_report_and_every_host(hosts, reason):
-    assert failure_reason("backup", hosts, ["m1"]) == reason
+    assert " ".join(failures_of("backup", hosts, ["m1"])) == reason
 
 
 def test_the_system_is_not_asked_for_proxies(monitor, monkeypatch):

@@ -1935,6 +1935,18 @@ releases:
           instead of reporting the archive as not good.
         - swarm_info - ``await_services`` knows all errors of a missing image, and
           no longer waits for its timeout.
+      major_changes:
+        - backup, backup_data, verify_backup - report a failure, and the next success,
+          to the Apprise URLs in ``swarm_notify_urls``.
+        - backup_data - add the recipes ``mysql`` and ``mongodb``. Commands from the
+          former examples keep working, but the MongoDB dump among them is no copy
+          of one moment, so replace it with the recipe.
+        - backup_data - the service settings ``before`` and ``after`` name commands
+          that run in a task around the copy of its data. ``health`` reports ``backup_hook_owed``
+          until the second has succeeded.
+        - schedule - without ``schedule_inventory``, install a nightly backup and
+          a weekly verification for the run's own inventory and user, run both once,
+          and send a test alert.
       minor_changes:
         - A new task whose service has a health check is no longer watched for ten
           seconds after that check has passed.
@@ -2036,6 +2048,7 @@ releases:
       - porting-guide.yml
       - quoted-backup-directory.yml
       - revoked-stays-revoked.yml
+      - setup-and-alerts.yml
       - short-manual.yml
       - silent-hosts.yml
       - speed.yml

@@ -15,6 +15,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_tri
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.calls.private_action import PrivateAction
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.plan_display import printable
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.decoding import decode
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.runtime import ansible_internals
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.removed_names import (
@@ -48,14 +49,30 @@ class ActionModule(PrivateAction):
         try:
             trial = decode(ScheduleTrial, self._task.args)
             trial = dataclasses.replace(trial, directory=trial.directory or self._default_directory(trial))
+            if trial.command:
+                return {**result, **self._run_for_real(trial, task_vars)}
             outcome = self._try(trial, task_vars) if trial.enabled else self._choose_without_trial(trial, task_vars)
         except SwarmError as error:
+            self._print_verdict(error.details.pop("lines", ()))
             if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped
                 print_line(self._display, f"  To run Ansible as you do now, add: {options_to_add}")
             return {**result, **failure(error)}
         for line in outcome.get("lines", ()):
             print_line(self._display, f"  {task_vars['inventory_hostname']}: {line}")
         return {**result, "changed": False, "directory": trial.directory, **outcome}
+
+    def _run_for_real(self, trial: ScheduleTrial, task_vars: t.Any) -> Json:
+        print_line(self._display, f"  Running {trial.playbook} as {trial.user}. Its result follows when it has ended.")
+        with ansible_internals.hide_raw_output(self):
+            answer: Json = self._execute_module(module_args=encode(trial), task_vars=task_vars)
+        if answer.get("failed"):
+            return answer
+        self._print_verdict(trial.judge_run(decode(ScheduleTrialResult, answer).loading))
+        return {"changed": True}
+
+    def _print_verdict(self, lines: t.Iterable[str]) -> None:
+        for line in lines:
+            print_line(self._display, f"    {printable(line)}")
 
     @property
     def _caller(self) -> Invocation | None:
@@ -95,4 +112,13 @@ class ActionModule(PrivateAction):
             return {**chosen, "omits_remote_copies": any(findings.has_remote_copies for findings in hosts)}
         remedy, user = (caller.remedy_for(trial), caller.user) if caller else ("", "")
         lines = trial.judge(tried, given, remedy, user)
-        return {"lines": lines, "playbook": trial.playbook, "has_data_repository": has_repository}
+        secondaries = {findings.secondary for findings in hosts if findings.has_data_repository}
+        return {
+            "lines": lines,
+            "playbook": trial.playbook,
+            "has_data_repository": has_repository,
+            "has_alerts": any(findings.has_alerts for findings in hosts),
+            "has_offsite": not has_repository
+            or any(findings.secondary or findings.is_on_backend for findings in hosts),
+            "secondary": secondaries.pop() if len(secondaries) == 1 else "",
+        }

@@ -13,7 +13,7 @@ description:
   - Internal. This module is a step of the roles of this collection, and is not meant for your own playbooks.
   - It runs C(ansible-playbook) twice, as the timer or cron would. The first run loads the playbook without running a task.
     The second one logs in to the hosts, and runs M(quorate.swarm.swarm_preflight).
-  - It changes no schedule, and runs in check mode too.
+  - It changes no schedule. Without O(command), it runs in check mode too.
 extends_documentation_fragment:
   - quorate.swarm.attributes
 options:
@@ -61,6 +61,12 @@ options:
     type: list
     elements: str
     default: []
+  command:
+    description: The whole command of an installed schedule. It is run once, for real, in place of the two trial runs.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
   preflight:
     description: The arguments that replace the playbook in the second run. The action plugin sets them.
     type: list
@@ -87,6 +93,9 @@ omits_remote_copies:
   returned: if the trial has chosen C(backup_data)
   type: bool
   version_added: 2.0.0
+has_alerts: {description: Whether a failure is reported to people or a monitor., returned: after a trial, type: bool, version_added: 2.0.0}
+has_offsite: {description: False if all data stays on the controller., returned: after a trial, type: bool, version_added: 2.0.0}
+secondary: {description: The first secondary repository that all swarms have., returned: after a trial, type: str, version_added: 2.0.0}
 playbook: {description: The given or chosen playbook., returned: success, type: str, version_added: 2.0.0}
 directory: {description: The given or chosen directory., returned: success, type: str, version_added: 2.0.0}
 """
@@ -110,6 +119,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "inventory": {"type": "str", "required": True},
     "playbook": {"type": "str", "required": True},
     "arguments": {"type": "list", "elements": "str", "default": []},
+    "command": {"type": "list", "elements": "str", "default": []},
     "preflight": {"type": "list", "elements": "str", "default": []},
 }
 #: flock starts the program as in the schedule, but does not wait for a running backup.
@@ -124,6 +134,8 @@ def try_out(host: Host) -> ScheduleTrialResult:
     environment = [*params["environment"], STRICT_INVENTORY]
     command = ScheduledCommand(verbatim, params["user"], params["directory"], environment, params["environment_file"])
     start = command.by_cron if params["method"] == "cron" else command.by_systemd
+    if params["command"]:
+        return ScheduleTrialResult(TrialRun(0, "") if host.check else TrialRun(*start(params["command"])), None)
     program = [*LAUNCHER, params["program"], "-i", params["inventory"], "--check"]
     loading = TrialRun(*start([*program, "--list-hosts", params["playbook"], *params["arguments"]]))
     if loading.rc != 0:

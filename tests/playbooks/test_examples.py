@@ -32,7 +32,7 @@ def test_jobs_of_awx_take_the_answers_of_their_surveys(site: Site) -> None:
 
 
 def readme_play(site: Site) -> Path:
-    (play,) = re.findall(r"(?ms)^```yaml\n(.*?)^```", (EXAMPLES.parents[1] / "README.md").read_text())
+    (play,) = re.findall(r"(?ms)^```yaml\n(- hosts.*?)^```", (EXAMPLES.parents[1] / "README.md").read_text())
     path = site.controller / "own.yml"
     path.write_text(play)
     return path

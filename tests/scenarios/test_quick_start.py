@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 import tarfile
@@ -14,52 +13,28 @@ from pathlib import Path
 import pytest
 from conftest import LabFactory
 from helpers.backup import unit
-from helpers.control_host import PROGRAMS, as_ops, heartbeats, install_ansible, start_monitor
+from helpers.control_host import as_ops, heartbeats
+from helpers.data import replace_in_place
 from helpers.encryption import decrypt
+from helpers.journey import NOTE, add_controller, collection, deploy_notes, fill_in, note_of_the_task, type_commands
 from helpers.manual import DOCS, code_blocks, example_files, runbook_steps
 from helpers.new_user import run_unprivileged, unprivileged_user
 from helpers.releases import unpack_release
-from helpers.runner import check_no_secret, collections_path
-from helpers.s3 import Bucket, s3_server
+from helpers.s3 import s3_server
 
-from quorate_lab import Host, Lab, profiles
-from quorate_lab.process import execute, wait_until
+from quorate_lab import Host
+from quorate_lab.process import wait_until
 
 FIRST_BACKUP, PRODUCTION = (DOCS / "start/quick_start.md").read_text().split("\n## A production setup\n")
 #: The lab host behind each name on the page.
 HOSTS = {"manager1.example.com": "m1", "worker1.example.com": "w1"}
-NOTE = "/var/lib/docker/volumes/notes/_data/note"
 OFFSITE_PASSWORD = "of-the-second-repository"
-
-
-def collection() -> Path:
-    return Path(collections_path(), "ansible_collections/quorate/swarm")
 
 
 def shown_password(output: str) -> str:
     """The password that the commands of the first backup have made, or else one for a user who has skipped them."""
     shown = re.search(r"(?m)^swarm_backup_password: (\w+)", output)
     return shown[1] if shown else OFFSITE_PASSWORD
-
-
-def deploy_notes(lab: Lab) -> None:
-    lab.host("m1").docker(
-        "service", "create", "--no-resolve-image", "--name", "notes", "--constraint", "node.role==worker",
-        "--mount", "source=notes,target=/data", "--stop-signal=KILL", "busybox:latest", "sleep", "1d",
-    )  # fmt: skip
-    lab.host("w1").run(["tee", NOTE], input="first note")
-
-
-def note_of_the_task(lab: Lab) -> str:
-    worker = lab.host("w1")
-    return worker.docker("exec", worker.docker("ps", "--quiet"), "cat", "/data/note")
-
-
-def replace_every_node(lab: Lab) -> None:
-    for name in HOSTS.values():
-        address = lab.host(name).address
-        lab.rm(name)
-        lab.add(name, address=address)
 
 
 def test_the_first_backup_from_a_git_url_and_its_restore(lab_factory: LabFactory, engine: str) -> None:
@@ -83,7 +58,7 @@ def test_the_first_backup_from_a_git_url_and_its_restore(lab_factory: LabFactory
         with tarfile.open(decrypt(archive, home, shown_password(output))) as state:
             assert "swarm/certificates/swarm-node.crt" in state.getnames()
 
-        replace_every_node(lab)
+        replace_in_place(lab, HOSTS.values())
         user.learn_hosts(HOSTS)
         restore = "ansible-playbook -i inventory quorate.swarm.restore -e swarm_recovery_point=latest -e restore_confirmed=true"
         vault = "export ANSIBLE_VAULT_PASSWORD_FILE=~/.swarm-vault-password"
@@ -91,46 +66,12 @@ def test_the_first_backup_from_a_git_url_and_its_restore(lab_factory: LabFactory
         assert note_of_the_task(lab) == "first note"
 
 
-def add_controller(lab: Lab) -> Host:
-    """A host outside the swarm. Its user can log in to the nodes, and has the collection's tarball."""
-    controller = lab.add("controller")
-    install_ansible(controller)
-    shutil.copy("/usr/bin/rclone", controller.disk / "usr/bin")
-    home = controller.disk / "home/ops"
-    execute([str(PROGRAMS / "ansible-galaxy"), "collection", "build", f"--output-path={home}", str(collection())])
-    (home / ".ssh").mkdir()
-    shutil.copy(lab.files.key, home / ".ssh/id_ed25519")
-    entries = [f"Host {name}\nHostName {lab.host(host).address}\n" for name, host in HOSTS.items()]
-    (home / ".ssh/config").write_text(f"User {profiles.USER}\nStrictHostKeyChecking accept-new\n{''.join(entries)}")
-    controller.run("chown -R ops /home/ops")
-    return controller
-
-
-def write_production_files(controller: Host, bucket: Bucket, page: str, password: str) -> None:
-    placeholders = {
-        "s3:https://s3.example.org/swarm-data": bucket.repository(),
-        "LONG_RANDOM_PASSWORD": password,
-        "S3_KEY_ID": json.dumps(bucket.environment["AWS_ACCESS_KEY_ID"]),
-        "S3_SECRET_KEY": json.dumps(bucket.environment["AWS_SECRET_ACCESS_KEY"]),
-        "https://healthchecks.example.org/ping/DAILY_UUID": start_monitor(controller, "daily", "healthchecks"),
-        "https://healthchecks.example.org/ping/WEEKLY_UUID": start_monitor(controller, "weekly", "healthchecks"),
-    }
-    for placeholder, value in placeholders.items():
-        assert placeholder in page
-        page = page.replace(placeholder, value)
+def write_files(controller: Host, page: str) -> None:
     for name, content in example_files(page).items():
         path = controller.disk / "home/ops/swarm" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(content)
     controller.run("chown -R ops /home/ops/swarm")
-
-
-def type_commands(controller: Host, commands: str) -> str:
-    done = as_ops(controller, commands, check=False)
-    check_no_secret(done.stdout, [commands])
-    print(done.stdout)
-    assert done.returncode == 0, controller.run("journalctl --output=cat --unit='quorate-*'", check=False).stdout
-    return done.stdout
 
 
 def fire_backup_timer(controller: Host) -> None:
@@ -150,51 +91,53 @@ def fire_backup_timer(controller: Host) -> None:
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize(
-    ("autolock", "earlier_release"),
-    [(False, ""), (True, ""), (True, "1.5.0")],
-    ids=["after_the_first_backup", "with_autolock", "1.5.0"],
-)
+@pytest.mark.parametrize("earlier_release", ["", "1.5.0"], ids=["after_the_first_backup", "1.5.0"])
 def test_the_production_setup_from_a_tarball(
-    lab_factory: LabFactory, engine: str, tmp_path: Path, autolock: bool, earlier_release: str
+    lab_factory: LabFactory, engine: str, tmp_path: Path, earlier_release: str
 ) -> None:
-    page = PRODUCTION
+    page, verification = PRODUCTION, "quorate-swarm-backup-verification"
     if earlier_release:
         (quick_start,) = unpack_release(earlier_release, tmp_path).glob("docs/**/quick_start.md")
-        page = quick_start.read_text().partition("## A production setup")[2]
+        page, verification = quick_start.read_text().partition("## A production setup")[2], "quorate-swarm-verify"
     with (
-        lab_factory(managers=1, workers=1, engine=f"{engine}+readme", autolock=autolock) as lab,
+        lab_factory(managers=1, workers=1, engine=f"{engine}+readme", autolock=bool(earlier_release)) as lab,
         s3_server(lab) as bucket,
     ):
         deploy_notes(lab)
-        controller = add_controller(lab)
+        controller = add_controller(lab, HOSTS)
         install, *first_backup = code_blocks(FIRST_BACKUP, "console")
-        commands = install.replace("install .", "install quorate-swarm-*.tar.gz")
-        if not autolock:
-            (controller.disk / "home/ops/inventory").write_text(code_blocks(FIRST_BACKUP, "ini")[0])
-            commands += "".join(first_backup)
-        password = shown_password(type_commands(controller, commands))
-
-        write_production_files(controller, bucket, page, password)
-        if earlier_release:  # the step of the porting guide
+        type_commands(controller, install.replace("install .", "install quorate-swarm-*.tar.gz") + "mkdir swarm")
+        shell = "cd swarm\n"
+        if earlier_release:
+            password = OFFSITE_PASSWORD
+            write_files(controller, fill_in(page, controller, bucket, password))
+            # the step of the porting guide
             as_ops(controller, f"echo swarm_backup_password: {password} >>swarm/group_vars/all/vault.yml")
-        output = type_commands(controller, "cd swarm\n" + "".join(code_blocks(page, "console")))
-        assert (heartbeats(controller, "daily"), heartbeats(controller, "weekly")) == (["up"], ["up"])
+        else:
+            (controller.disk / "home/ops/swarm/inventory").write_text(code_blocks(FIRST_BACKUP, "ini")[0])
+            password = shown_password(type_commands(controller, shell + "".join(first_backup)))
+            write_files(controller, fill_in(page.replace('swarm_backup_password: ""', ""), controller, bucket, ""))
+            shell += "export ANSIBLE_VAULT_PASSWORD_FILE=~/.swarm-vault-password\n"
+        output = type_commands(controller, shell + "".join(code_blocks(page, "console")))
+        assert heartbeats(controller, "daily") == (["up"] if earlier_release else ["up", "log"])
+        assert heartbeats(controller, "weekly" if earlier_release else "alerts") == ["up"]
         assert password not in output
         assert as_ops(controller, f"grep -r {password} swarm", check=False).returncode == 1
-        assert "password manager, folder Swarm" in as_ops(controller, "cat swarm-data/RECOVERY-*.txt").stdout
-        for job, calendar in {"backup": "=*-*-* 02:00:00", "verify": "=Sun *-*-* 08:00:00"}.items():
-            timer = unit(controller, f"quorate-swarm-{job}.timer", "UnitFileState", "ActiveState", "TimersCalendar")
+        sheet = as_ops(controller, "cat swarm-data/RECOVERY-*.txt").stdout
+        assert ("password manager, folder Swarm" if earlier_release else "worker1") in sheet
+        for job, calendar in {"quorate-swarm-backup": "=*-*-* 02:00:00", verification: "=Sun *-*-* 08:00:00"}.items():
+            timer = unit(controller, f"{job}.timer", "UnitFileState", "ActiveState", "TimersCalendar")
             assert (timer["UnitFileState"], timer["ActiveState"]) == ("enabled", "active")
             assert calendar in timer["TimersCalendar"]
 
-        worker = lab.host("w1")
-        worker.run(["tee", NOTE], input="second note")
+        lab.host("w1").run(["tee", NOTE], input="second note")
+        earlier = heartbeats(controller, "daily")
         fire_backup_timer(controller)
-        assert (heartbeats(controller, "daily"), heartbeats(controller, "weekly")) == (["up", "up"], ["up"])
+        assert heartbeats(controller, "daily") == [*earlier, "up"]
+        assert heartbeats(controller, "weekly" if earlier_release else "alerts") == ["up"]
 
-        replace_every_node(lab)
+        replace_in_place(lab, HOSTS.values())
         as_ops(controller, "rm -r swarm-data .ssh/known_hosts .ansible/cp")
-        options = "-e swarm_data_use_copy=offsite -e swarm_recovery_point=latest -e restore_confirmed=true"
-        type_commands(controller, f"cd swarm; ansible-playbook quorate.swarm.restore {options}")
+        options = "-e swarm_data_use_copy=1 -e swarm_recovery_point=latest -e restore_confirmed=true"
+        type_commands(controller, f"{shell}ansible-playbook -i inventory quorate.swarm.restore {options}")
         assert note_of_the_task(lab) == "second note"

@@ -5,76 +5,85 @@
 
 from __future__ import annotations
 
-import shutil
-from pathlib import Path
+import json
 
 import pytest
+import yaml
+from helpers.backup import unit
+from helpers.control_host import as_ops, heartbeats
+from helpers.data import replace_in_place
+from helpers.journey import add_controller, deploy_notes, fill_in, note_of_the_task, type_commands
 from helpers.manual import DOCS, code_blocks
-from helpers.new_user import run_unprivileged, unprivileged_user
-from helpers.runner import collections_path
+from helpers.s3 import s3_server
 
 README = (DOCS.parent / "README.md").read_text()
 #: The lab host behind each name on the page.
 HOSTS = {"manager1": "m1", "manager2": "m2", "manager3": "m3", "worker1": "w1"}
-NOTE = "/var/lib/docker/volumes/notes/_data/note"
-
-
-def deploy_notes(lab):
-    lab.host("m1").docker(
-        "service", "create", "--no-resolve-image", "--name", "notes", "--constraint", "node.role==worker",
-        "--mount", "source=notes,target=/data", "--stop-signal=KILL", "busybox:latest", "sleep", "1d",
-    )  # fmt: skip
-    lab.host("w1").run(["tee", NOTE], input="first note")
-
-
-def replace_hosts(lab, user, names):
-    for name in names:
-        address = lab.host(name).address
-        lab.rm(name)
-        lab.add(name, address=address)
-    user.learn_hosts(HOSTS)
-    shutil.rmtree(user.home / ".ansible/cp")
+PASSWORD = "from-the-password-manager"
 
 
 def state_of_the_swarm(lab):
     manager = lab.host("m1")
-    worker = lab.host("w1")
     return {
         "cluster": manager.docker("info", "--format={{.Swarm.Cluster.ID}}"),
         "service": manager.docker("service", "inspect", "--format={{.ID}}", "notes"),
         "managers": manager.docker("info", "--format={{.Swarm.Managers}}"),
-        "note": worker.docker("exec", worker.docker("ps", "--quiet"), "cat", "/data/note"),
+        "note": note_of_the_task(lab),
     }
 
 
-@pytest.mark.timeout(1800)
-def test_back_up_check_rotate_and_restore_and_then_the_volumes(lab_factory, engine):
-    first_commands, password, back_up, check, rotate, restore, back_up_data = code_blocks(README, "console")
-    hosts, data_settings = code_blocks(README, "ini")
-    with lab_factory(managers=3, workers=1, engine=f"{engine}+readme", autolock=True) as lab:
+def count_values(settings):
+    if isinstance(settings, dict | list):
+        return sum(map(count_values, settings.values() if isinstance(settings, dict) else settings))
+    return 1
+
+
+def alerts(controller):
+    return [json.loads(body) for body in json.loads((controller.disk / "opt/alerts/messages").read_text())]
+
+
+@pytest.mark.timeout(2400)
+def test_from_nothing_to_a_monitored_backup_and_back_from_a_total_loss(lab_factory, engine):
+    first_commands, set_up, check, back_up, restore, rotate = code_blocks(README, "console")
+    settings = code_blocks(README, "yaml")[0]
+    assert count_values(yaml.safe_load(settings)) <= 10 and len(set_up.splitlines()) <= 3
+    with lab_factory(managers=3, workers=1, engine=f"{engine}+readme") as lab, s3_server(lab) as bucket:
         deploy_notes(lab)
         original = state_of_the_swarm(lab)
-        user = unprivileged_user(lab)
-        user.learn_hosts(HOSTS)
-        checkout = user.home / "checkout"
-        shutil.copytree(Path(collections_path(), "ansible_collections/quorate/swarm"), checkout, symlinks=True)
-        (checkout / "inventory").write_text(hosts)
-        user.give(user.home)
-        export = "\n".join(line for line in (password + back_up).splitlines() if line.startswith("export"))
+        controller = add_controller(lab, HOSTS)
+        project = controller.disk / "home/ops/swarm"
+        (project / "group_vars/all").mkdir(parents=True)
+        (project / "inventory").write_text(code_blocks(README, "ini")[0])
+        (project / "group_vars/all/backup.yml").write_text(fill_in(settings, controller, bucket, PASSWORD))
+        controller.run("chown -R ops /home/ops/swarm")
 
-        def type_commands(commands):
-            run_unprivileged(user, f"cd checkout\n{export}\n{commands}")
+        install = first_commands.splitlines()[0].replace("install .", "install quorate-swarm-*.tar.gz")
+        output = type_commands(controller, f"{install}\ncd swarm\n{set_up}")
+        assert "The schedule works" in output and PASSWORD not in output
+        assert [alert["title"].partition(":")[0] for alert in alerts(controller)] == ["Test alert"]
+        assert heartbeats(controller, "daily") == ["up", "log"]
+        assert "swarm_data_use_copy" in unit(controller, "quorate-swarm-backup-verification", "ExecStart")["ExecStart"]
 
-        run_unprivileged(user, f"cd checkout\n{first_commands.splitlines()[0]}\n{password}")
-        type_commands(back_up + check + rotate)
-        assert lab.host("m1").docker("swarm", "unlock-key", "--quiet") != lab.unlock_key
+        controller.run("mv /home/ops/swarm-data /home/ops/unmounted")
+        assert controller.run("systemctl start quorate-swarm-backup", check=False, timeout=600).returncode != 0
+        controller.run("rm -rf /home/ops/swarm-data; mv /home/ops/unmounted /home/ops/swarm-data")
+        controller.run("systemctl start quorate-swarm-backup", timeout=600)
+        dummy, failure, success = alerts(controller)
+        print(failure)
+        assert failure["title"] == "backup_data FAILED for the swarm of manager1, manager2, manager3"
+        assert "swarm-data" in failure["message"] and len(failure["message"].splitlines()) < 10
+        assert success["type"] == "success"
 
-        replace_hosts(lab, user, ["m1", "m2", "m3"])
-        type_commands(restore)
+        lab.host("m1").docker("swarm", "update", "--autolock=true")
+        key = lab.host("m1").docker("swarm", "unlock-key", "--quiet")
+        type_commands(controller, f"cd swarm\n{rotate}{back_up}{check}")
+        assert lab.host("m1").docker("swarm", "unlock-key", "--quiet") != key
+
+        replace_in_place(lab, HOSTS.values())
+        as_ops(controller, "rm -r .ssh/known_hosts .ansible/cp")
+        (vault,) = (line for line in rotate.splitlines() if line.startswith("export"))
+        type_commands(controller, f"cd swarm\n{vault}\n{restore}")
         assert state_of_the_swarm(lab) == original
 
-        (checkout / "inventory").write_text(hosts + data_settings)
-        type_commands(back_up_data)
-        replace_hosts(lab, user, HOSTS.values())
-        type_commands(restore.replace("-e swarm_archive=latest", "-e swarm_recovery_point=latest"))
-        assert state_of_the_swarm(lab) == original
+        type_commands(controller, f"cd swarm\n{vault}\n{set_up.splitlines()[-1]} -e schedule_state=absent")
+        assert not list((controller.disk / "etc/systemd/system").glob("quorate-*"))

@@ -16,5 +16,5 @@ class TrialRun:
 
 @dataclasses.dataclass(frozen=True)
 class ScheduleTrialResult:
-    loading: TrialRun  #: of the scheduled playbook, of which no task runs
+    loading: TrialRun  #: of the scheduled playbook, of which no task runs unless the option `command` is given
     preflight: TrialRun | None  #: None if loading failed

@@ -7,6 +7,7 @@ schedule_arguments: []
 schedule_environment: {}
 schedule_user: root
 schedule_calendar: "*-*-* 02:00:00"
+schedule_verification_calendar: ""
 schedule_on_failure: []
 schedule_method: auto
 schedule_cron: "0 2 * * *"

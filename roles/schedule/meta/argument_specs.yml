@@ -24,7 +24,9 @@ argument_specs:
         default: ""
       schedule_inventory:
         description:
-          - Absolute path of the inventory on the host that runs the schedule, required for O(schedule_state=present).
+          - Absolute path of the inventory on the host that runs the schedule, for a single job.
+          - Without it, the controller gets a backup and a verification that start Ansible as this run was started,
+            with its inventory, user and environment. The trial then runs both once, and sends a test alert.
           - Playbooks scheduled for the same inventory and user run one at a time. They lock the file C(.NAME.USER.lock)
             next to the inventory, which only that user can open.
         type: path
@@ -43,7 +45,9 @@ argument_specs:
         type: dict
         default: {}
       schedule_user:
-        description: User who runs the playbook. Needs read access to the inventory.
+        description:
+          - User who runs the playbook. Needs read access to the inventory.
+          - Without O(schedule_inventory), V(root) stands for you.
         type: str
         default: root
       schedule_calendar:
@@ -53,6 +57,11 @@ argument_specs:
           - Five crontab fields, such as V(0 2 * * *), install a cron job instead of a timer.
         type: str
         default: "*-*-* 02:00:00"
+      schedule_verification_calendar:
+        description: When to verify, without O(schedule_inventory). The default is on Sundays at 08:00.
+        type: str
+        default: ""
+        version_added: 2.0.0
       schedule_on_failure:
         description: Units that systemd starts when a run has failed, such as V(notify@%n.service).
         type: list

@@ -18,6 +18,8 @@ from simulated_swarm import Json
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refused
 from ansible_collections.quorate.swarm.plugins.module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule import planner
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.invocation import Invocation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.trial import (
     BACKUP,
     BACKUP_DATA,
@@ -28,6 +30,7 @@ from remedies.node_states import refusal, succeeds
 from remedies.user import User
 
 PLANNER = "plugin_utils/operations/schedule/planner.py"
+PROJECT = "plugin_utils/operations/schedule/project.py"
 TRIAL = "plugin_utils/operations/schedule/trial.py"
 PREFLIGHT = "plugin_utils/operations/schedule/preflight.py"
 UNITS = "/etc/systemd/system"
@@ -46,6 +49,10 @@ CORRECTIONS: dict[str, tuple[Json, Json]] = {
         {"schedule_method": "cron", "schedule_cron": "daily"},
         {"schedule_method": "cron", "schedule_cron": "0 2 * * *"},
     ),
+    "Pass them in a file": (
+        {"schedule_arguments": ["-e", '{"swarm_notify_urls": ["ntfy://topic"]}']},
+        {"schedule_arguments": ["-e", "@/srv/alerts.yml"]},
+    ),
     "Pass it in a file": (
         {"schedule_arguments": ["-e", "swarm_heartbeat_url=https://monitor.invalid/key"]},
         {"schedule_arguments": ["-e", "@/srv/heartbeat.yml"]},
@@ -60,12 +67,15 @@ def _copy(call: Call) -> Json:
 
 def _trial(call: Call) -> Json:
     """A trial that passes, unless the host has `trial_error`."""
+    if call.options.get("command"):
+        call.host.setdefault("first_runs", []).append(call.options["command"])
+        return {"changed": True}
     if call.options["enabled"] and (error := call.host.get("trial_error")):
         raise Failed(error)
     has_repository = call.host.get("has_data_repository", False)
     playbook = call.options["playbook"] or (BACKUP_DATA if has_repository else BACKUP)
     omits = has_repository and not call.options["playbook"] and call.host.get("has_remote_copies", False)
-    chosen = {"playbook": playbook, "directory": "/srv", "omits_remote_copies": omits}
+    chosen = {"playbook": playbook, "directory": "/srv", "omits_remote_copies": omits, **call.host.get("trial", {})}
     return {"changed": False, "has_data_repository": has_repository, **chosen}
 
 
@@ -211,6 +221,26 @@ def off_site_archives_are_declined(user: User, words: str) -> None:
         succeeds(user.add_options(refused, refused.after(words)))
         succeeds(user.run("schedule"))
         assert _scheduled_playbooks(user) == [BACKUP_DATA]
+
+
+@remedy(PROJECT, "Add other storage")
+@remedy(PROJECT, "Nobody will hear")
+def incomplete_setup(user: User, words: str) -> None:
+    """The host `control` stands for the controller, on which ops runs schedule without any option."""
+    caller = Invocation("ops", "/venv/ansible-playbook", "/srv", False, {}, inventory="/srv/hosts", path="/venv")
+    with control_host(user) as host, mock.patch.object(planner, "_caller", lambda play: caller):
+        del user.inventory["schedule_inventory"]
+        host.update(has_data_repository=True, trial={"has_alerts": False, "has_offsite": False})
+        assert words in succeeds(user.run("schedule")).output
+        host["trial"] = {"secondary": "offsite"}
+        assert words not in succeeds(user.run("schedule")).output
+        installed = _grep(Call(user.world, "control", {}, False), [])[1].splitlines()
+        assert [".hosts.ops.lock /venv/ansible-playbook" in line for line in installed] == [True, True]
+        assert BACKUP_DATA in installed[0] and "verify_backup -e" in installed[1] and "offsite" in installed[1]
+        assert [BACKUP_DATA in command for command in host["first_runs"]] == [True, False] * 2
+        succeeds(user.run("schedule", schedule_trial=False))
+        succeeds(user.run("schedule", schedule_state="absent"))
+    assert len(host["first_runs"]) == 4 and "started" not in host["units"].values()
 
 
 def _scheduled_playbooks(user: User) -> list[str]:

@@ -25,6 +25,7 @@ import fake_monitor, json, pathlib, sys
 monitor = fake_monitor.FakeMonitor()
 pathlib.Path("url").write_text(getattr(monitor, sys.argv[1]))
 while True:
+    pathlib.Path("messages").write_text(json.dumps([message for state, message in monitor.events]))
     pathlib.Path("events").write_text(json.dumps(monitor.states))
     monitor.handle_request()
 """
@@ -35,11 +36,20 @@ def install_ansible(host: Host) -> None:
 
     def add_ansible(prefix: Path) -> None:
         execute(
-            [str(prefix / "bin/python"), "-m", "pip", "install", f"ansible-core=={CORE}", "jmespath", "pyrage"],
+            [
+                str(prefix / "bin/python"),
+                "-m",
+                "pip",
+                "install",
+                f"ansible-core=={CORE}",
+                "apprise",
+                "jmespath",
+                "pyrage",
+            ],
             timeout=600,
         )
 
-    python = conda.install(host.lab.files.home / f"control-{CORE}", f"python={PYTHON}", "pip", finish=add_ansible)
+    python = conda.install(host.lab.files.home / f"controller-{CORE}", f"python={PYTHON}", "pip", finish=add_ansible)
     shutil.copytree(python, host.disk / "opt/python", symlinks=True, ignore=shutil.ignore_patterns("ansible-*"))
     host.run("useradd -m ops; echo 'ops ALL=NOPASSWD: ALL' > /etc/sudoers.d/ops")
     host.run("/opt/python/bin/python -m venv --without-pip --system-site-packages /home/ops/venv")

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Offer the options with which a schedule on the same host would start Ansible as this run was started.
 
-They are not applied: a schedule of root must not run files from another user's home unasked.
+They are applied only to the caller's own schedule: one of root must not run files from another user's home unasked.
 """
 
 from __future__ import annotations
@@ -39,6 +39,8 @@ class Invocation:
     reads_own_configuration: bool  #: whether the ansible.cfg in use is in that directory
     #: What finds the collection and the configuration, and gives access to the vault and the hosts.
     environment: dict[str, str]
+    inventory: str = ""  #: its absolute path; empty unless the run has exactly one, which is a file or a directory
+    path: str = ""  #: the absolute entries of PATH
 
     @classmethod
     def current(cls) -> Invocation:
@@ -58,6 +60,8 @@ class Invocation:
             directory=directory,
             reads_own_configuration=own_configuration == C.CONFIG_FILE,
             environment=environment,
+            inventory=_only_inventory(),
+            path=":".join(dict.fromkeys(filter(os.path.isabs, os.get_exec_path()))),
         )
 
     def project_for(self, trial: ScheduleTrial) -> str:
@@ -109,6 +113,11 @@ def _access_environment() -> dict[str, str]:
         if value and (value != getattr(C, setting) or variable in os.environ):
             environment[variable] = value
     return environment
+
+
+def _only_inventory() -> str:
+    sources = list(context.CLIARGS.get("inventory") or ())
+    return os.path.abspath(sources[0]) if len(sources) == 1 and os.path.exists(sources[0]) else ""
 
 
 def _user_name() -> str:

@@ -19,6 +19,7 @@ class ScheduleOptions:
     environment: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     user: str = "root"
     calendar: str = "*-*-* 02:00:00"
+    verification_calendar: str = ""
     on_failure: list[str] = dataclasses.field(default_factory=list)
     method: t.Literal["auto", "systemd", "cron"] = "auto"
     cron: str = "0 2 * * *"

@@ -16,9 +16,12 @@ from ....module_utils.encoding import OMIT_NONE
 from ....module_utils.errors import Refused
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import EACH_SWARM, Planner, Scope
+from ...framework.settings.heartbeat_urls import TEST_ALERT
 from ...swarm.nodes.wording import announcements
 from .installed import InstalledSchedule, installed_schedules
+from .invocation import Invocation
 from .options import ScheduleOptions
+from .project import SUMMARY, VERIFY_BACKUP, FirstRunsPlan, ProjectPlan, VerificationPlan, gaps_of
 from .trial import BACKUP, BACKUP_DATA, ScheduleTrial
 
 PLANNER = Planner(subject=EACH_SWARM)
@@ -101,6 +104,7 @@ class TrialPlan(Plan):
 class SchedulePlan(Plan):
     steps: dict[str, ScheduleStep] = dataclasses.field(default_factory=dict)
     verdicts: dict[str, str] = dataclasses.field(default_factory=dict)  #: by host, for when its step has succeeded
+    run: ScheduleTrial | None = None  #: starts the installed command of the last host, if that is to be tried
 
 
 @dataclasses.dataclass(frozen=True)
@@ -133,6 +137,9 @@ class _Tried:
     directory: str
     has_data_repository: bool = False
     omits_remote_copies: bool = False
+    has_alerts: bool = True  #: like the next one, true if it is not known
+    has_offsite: bool = True
+    secondary: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -159,18 +166,7 @@ def trial(play: Play) -> TrialPlan:
             result.former_inventories[host.name] = replaced.inventory
         if not options.trial:
             result.lines = ["The command was not tried, because schedule_trial is false"]
-        result.steps[host.name] = ScheduleTrial(
-            method=_validated_method(options, host),
-            user=options.user,
-            directory=options.directory,
-            program=options.program,
-            inventory=options.inventory,
-            playbook=options.playbook or _playbook_by_installed(options, host),
-            arguments=list(map(str, options.arguments)),
-            environment=_environment(options),
-            environment_file=options.environment_file,
-            enabled=options.trial,
-        )
+        result.steps[host.name] = _trial_of(options, host)
     return result
 
 
@@ -187,6 +183,7 @@ def plan(play: Play) -> SchedulePlan:
             if tried.omits_remote_copies:
                 _require_archive_schedule(options, host)
             step, lines = _installation(options, host)
+            result.run = _real_run(options, host) if options.trial else None
             former = play.outcome("former", _StatResult, host.name).value
             lines += _check_replaced(options, host, has_moved=bool(former and not former.stat.exists))
             if tried.has_data_repository:
@@ -211,6 +208,77 @@ def host_report(play: Play) -> Plan:
     """Return the verdict that a host's schedule was installed or removed, once its tasks have succeeded."""
     (host,) = play.hosts
     return Plan(verdict=[] if play.check else [play.required("plan", SchedulePlan).verdicts[host]])
+
+
+@PLANNER.phase()
+def project(play: Play) -> ProjectPlan:
+    """Take the options that are not given from this run, if the schedule is for the controller."""
+    return ProjectPlan.of(play.for_host(play.hosts[0]).options_for(ScheduleOptions), _caller(play))
+
+
+def _caller(play: Play) -> Invocation | None:
+    return Invocation.current() if list(play.hosts) == ["localhost"] else None
+
+
+@PLANNER.phase(required=[*_INPUTS, "__schedule_plan"], optional=["__schedule_tried"])
+def verification(play: Play) -> VerificationPlan:
+    """Plan the verification beside the backup's job, which was just installed or removed."""
+    host = next(_control_hosts(play))
+    options = play.for_host(host.name).options_for(ScheduleOptions)
+    if options.state == "absent":
+        return VerificationPlan.of(options, (), by_cron=False, secondary="")
+    tried = play.outcome("tried", _Tried, host.name).read_as(_Tried)
+    installed = _schedules_of(VERIFY_BACKUP, options, host)
+    by_cron = _validated_method(options, host) == "cron"
+    planned = VerificationPlan.of(options, installed, by_cron=by_cron, secondary=tried.secondary)
+    if not options.playbook:
+        planned.backup_run = play.required("plan", SchedulePlan).run
+        planned.gaps = gaps_of(has_alerts=tried.has_alerts, has_offsite=tried.has_offsite)
+    return planned
+
+
+@PLANNER.phase(required=["__schedule_plan", "__schedule_verification"])
+def first_runs(play: Play) -> FirstRunsPlan:
+    """Plan to run the installed jobs once. The backup sends a test alert."""
+    planned = play.required("verification", VerificationPlan)
+    backup = planned.backup_run
+    if not backup or play.check:
+        return FirstRunsPlan(runs=[])
+    runs = [dataclasses.replace(backup, environment=[*backup.environment, f"{TEST_ALERT}=1"])]
+    if planned.is_wanted and (run := play.required("plan", SchedulePlan).run):
+        runs.append(run)
+    return FirstRunsPlan(runs=runs)
+
+
+@PLANNER.phase(required=["__schedule_verification", "__schedule_first"])
+def project_report(play: Play) -> Plan:
+    """Say what the first runs have proved, and what the setup lacks."""
+    runs = play.required("first", FirstRunsPlan).runs
+    proved = " and ".join(run.playbook.rpartition(".")[2] for run in runs)
+    verdict = [f"The schedule works: its first run of {proved} has succeeded."] if runs else []
+    return Plan(lines=play.required("verification", VerificationPlan).gaps, verdict=verdict)
+
+
+def _trial_of(options: ScheduleOptions, host: _ControlHost) -> ScheduleTrial:
+    return ScheduleTrial(
+        method=_validated_method(options, host),
+        user=options.user,
+        directory=options.directory,
+        program=options.program,
+        inventory=options.inventory,
+        playbook=options.playbook or _playbook_by_installed(options, host),
+        arguments=list(map(str, options.arguments)),
+        environment=_environment(options),
+        environment_file=options.environment_file,
+        enabled=options.trial,
+    )
+
+
+def _real_run(options: ScheduleOptions, host: _ControlHost) -> ScheduleTrial:
+    """Describe a run of the installed command, with its locks and its time limit."""
+    readable = dataclasses.replace(options, environment={**options.environment, **SUMMARY})
+    command = ["timeout", str(options.timeout), *_command(options, host)]
+    return dataclasses.replace(_trial_of(readable, host), arguments=[], command=command)
 
 
 def _control_hosts(play: Play) -> t.Iterator[_ControlHost]:
@@ -372,6 +440,11 @@ def _option_problems(options: ScheduleOptions, host: _ControlHost, *, by_cron: b
         yield (
             "all users could read the heartbeat's URL in schedule_arguments",
             "Pass it in a file that others cannot read, with -e @FILE in schedule_arguments",
+        )
+    if any(re.search(r"swarm_notify_urls\W+\w+://", str(argument)) for argument in options.arguments):
+        yield (
+            "all users could read the URLs of swarm_notify_urls in schedule_arguments",
+            "Pass them in a file that others cannot read, with -e @FILE in schedule_arguments",
         )
     for word in (*_command(options, host), *_environment(options), options.directory, options.environment_file):
         if not word.isprintable():

@@ -23,6 +23,7 @@ from ....module_utils.errors import Refused, SwarmError
 from ....module_utils.parsing.paths import parse_path
 from ...framework.keys.escrow import escrow_of
 from ...framework.output.heartbeat import Monitor
+from ...framework.output.notification import Recipient
 from ...framework.planning.decoding import decode
 from ...framework.planning.options.verify_backup import VerifyBackupOptions
 from ...framework.planning.outcome import message_of
@@ -68,6 +69,9 @@ class PreflightFindings:
     has_data_repository: bool = False
     has_remote_copies: bool = False  #: whether swarm_copies has a destination that is no directory of the controller
     in_home: list[str] = dataclasses.field(default_factory=list)  #: variables that store backups below `~`
+    has_alerts: bool = False
+    secondary: str = ""  #: selects the first secondary repository
+    is_on_backend: bool = False  #: whether the main repository is no directory of the controller
     missing_escrow: str = ""  #: the absolute path of an escrow file that does not exist
 
     def as_line(self) -> str:
@@ -110,6 +114,11 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
         for name in (heartbeat_urls.VARIABLE, heartbeat_urls.FAILURE_VARIABLE):
             if values.get(name):
                 Monitor.parse(values[name], name)
+        for number, url in enumerate(
+            heartbeat_urls.notify_urls(settings) if heartbeat_urls.NOTIFY_VARIABLE in values else (), 1
+        ):
+            Recipient(url, number)
+        findings.has_alerts = any(values.get(name) for name in heartbeat_urls.VARIABLES)
         destinations = [parse_copy_entry(copy) for copy in values.get("swarm_copies") or ()]
         findings.has_remote_copies = not all(
             entry.get("host") == "localhost" and "directory" in entry for entry in destinations
@@ -120,6 +129,10 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
             findings.missing_escrow = os.path.abspath(parse_path(file))
         for repository in _repositories(settings, role, values):
             _require_usable(repository)
+            if repository.is_copy:
+                findings.secondary = findings.secondary or repository.name or "1"
+            else:
+                findings.is_on_backend = not repository.local_path
             if repository.is_directory:
                 findings.notes.append(f"{repository.variable} is {repository.location}")
         findings.in_home = [name for name in (MAIN, COPIES) if findings.notes and _names_home(values.get(name))]

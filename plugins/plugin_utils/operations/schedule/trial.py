@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ....module_utils import say
-from ....module_utils.errors import Refused
+from ....module_utils.errors import Refused, SwarmError
 from ....module_utils.listing import abridged
 from ....module_utils.results.schedule_trial import ScheduleTrialResult, TrialRun
 from ...framework.output.excerpt import excerpt
@@ -29,6 +29,8 @@ _HOSTS = re.compile(
 )
 #: A message of Ansible, which ends before the excerpt of a file.
 _MESSAGE = re.compile(r"^(?:\[ERROR\]:|fatal:) .*(?:\n(?!\[|Origin:).+)*", re.MULTILINE)
+#: The line of the summary callback after which the verdict follows.
+_ENDING = re.compile(r"^\[\d+:\d\d\] (?:Finished|Failed)\..*$", re.MULTILINE)
 _REMEDIES = {
     "failed to execute": "Set schedule_program to the absolute path of an ansible-playbook that this user can run",
     "needs ansible-core": "Set schedule_program to the absolute path of that ansible-playbook",
@@ -57,6 +59,7 @@ class ScheduleTrial:
     environment: list[str] = dataclasses.field(default_factory=list)
     environment_file: str = ""
     enabled: bool = True
+    command: list[str] = dataclasses.field(default_factory=list)  #: that of the installed schedule, to run it for real
 
     @property
     def role(self) -> str:
@@ -125,6 +128,17 @@ class ScheduleTrial:
             ),
         ]
 
+    def judge_run(self, run: TrialRun) -> list[str]:
+        """Return the verdict of a real run. Raises SwarmError, with the verdict as the detail `lines`, if it has failed."""
+        output = _without_colours(run.output)
+        ending = _ENDING.split(output, maxsplit=1)[1:] or [_error_of(run)]
+        lines = [line.rstrip() for line in ending[0].splitlines() if line.strip()]
+        if run.rc != 0:
+            cause = "its first run has failed, as shown above"
+            remedy = "The schedule is installed. Correct the cause, and repeat this command"
+            raise SwarmError(f"prove the schedule of {self.playbook}", cause, remedy, lines=lines)
+        return lines
+
     def _other_home(self, hosts: list[PreflightFindings], caller: str) -> t.Iterator[str]:
         """Warn if the schedule stores its backups where the caller's runs do not look.
 
@@ -176,9 +190,13 @@ def findings_of(result: ScheduleTrialResult) -> list[PreflightFindings]:
     return PreflightFindings.in_output(result.preflight.output) if result.preflight else []
 
 
+def _without_colours(output: str) -> str:
+    return re.sub(r"\x1b\[[0-9;]*m", "", output)
+
+
 def _error_of(run: TrialRun) -> str:
     """Return Ansible's last error, or else the last line of the output."""
-    output = re.sub(r"\x1b\[[0-9;]*m", "", run.output).strip()
+    output = _without_colours(run.output).strip()
     candidates = _MESSAGE.findall(output) or output.splitlines() or [f"exit status {run.rc}"]
     usage_error = re.search(r"^ansible-playbook: error: .*", output, re.MULTILINE)
     return excerpt(usage_error[0] if usage_error else candidates[-1])

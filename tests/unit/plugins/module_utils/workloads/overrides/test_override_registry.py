@@ -204,6 +204,7 @@ OTHER_NAMES = {
     "backup_data": "playbook",
     "internal.preflight": "playbook",
     "remove_points": "playbook",
+    "verify_backup": "playbook",
     "summary": "callback",
     "data.": "node label",
     "expelled": "node label",

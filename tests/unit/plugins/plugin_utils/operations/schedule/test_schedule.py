@@ -248,7 +248,7 @@ def test_an_installed_data_schedule_is_updated_and_keeps_its_lock_of_the_invento
     inventory, lock = '"/etc/quorate/in ventory.yml"', '"/etc/quorate/.in ventory.yml.root.lock"'
     start = f"ExecStart=/usr/bin/flock --close --timeout 3600 {lock} flock --close --timeout 3600 {inventory}"
     installed = f"{start} ansible-playbook -i {inventory} {limit}quorate.swarm.backup_data"
-    tasks = yaml.safe_load((ROLES / "schedule/tasks/main.yml").read_text())
+    tasks = yaml.safe_load((ROLES / "schedule/tasks/job.yml").read_text())
     (task,) = (task for task in tasks if task["name"].startswith("Find out which files"))
     found = re.search(task["ansible.builtin.command"]["argv"][2], installed)
     service, dummy = encode(planned(**DATA, timer=True, installed=found[0]).steps["m1"])["units"]
@@ -274,7 +274,7 @@ def install_data_schedule(method: str, tmp_path: Path, **options: Any) -> str:
         (tmp_path / "root").write_text(f"#Ansible: data\n0 2 * * * {step.job.job}\n")
     else:
         (tmp_path / "data.service").write_text(step.units[0].text)
-    tasks = yaml.safe_load((ROLES / "schedule/tasks/main.yml").read_text(encoding="utf-8"))
+    tasks = yaml.safe_load((ROLES / "schedule/tasks/job.yml").read_text(encoding="utf-8"))
     (grep,) = (task["ansible.builtin.command"]["argv"] for task in tasks if task.get("register") == "__schedule_locks")
     return subprocess.check_output([*grep[:3], tmp_path], text=True)
 

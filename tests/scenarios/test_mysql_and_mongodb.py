@@ -27,7 +27,7 @@ SET NAMES utf8mb4;
 CREATE USER blog IDENTIFIED BY 'of-the-blog'; GRANT ALL ON app.* TO blog;
 CREATE TABLE `blog posts` (title TEXT, picture LONGBLOB) CHARSET utf8mb4;
 INSERT INTO `blog posts` VALUES ('Grüße 🐳', REPEAT(X'00FF0D0A', 5000000));
-CREATE TABLE `черновики` (title TEXT);
+CREATE TABLE `черновики` (title TEXT, author INT, KEY (author));
 CREATE DEFINER=blog FUNCTION twice(n INT) RETURNS INT DETERMINISTIC RETURN 2 * n;
 CREATE DEFINER=blog VIEW a_titles AS SELECT title, twice(21) AS answer FROM `blog posts`;
 CREATE DEFINER=blog VIEW b_titles AS SELECT * FROM a_titles;
@@ -157,6 +157,9 @@ def test_mysql_returns_with_its_accounts_and_every_acknowledged_row(host, playbo
     files = host.run(other_files).stdout
     as_root = ["docker", "exec", "-i", original.id, "sh", "-c", "MYSQL_PWD=$(password) mysql app"]
     host.run(as_root, input=MYSQL_OBJECTS)
+    if not is_pasted:
+        key = "SET restrict_fk_on_non_standard_key = OFF; CREATE TABLE tags (author INT, FOREIGN KEY (author) REFERENCES `черновики` (author));"
+        host.run(as_root, input=f"SET NAMES utf8mb4; {key}")
     identity = original.assert_sound().identity
     with Writer(original, rate=5) as writer:
         commits = writer.wait_for_commits(3)
@@ -215,7 +218,7 @@ def test_the_layouts_of_mysql(host, playbook, tmp_path):
     services[1].container().sql(
         "SET cte_max_recursion_depth = 9000; INSERT INTO filler WITH RECURSIVE n (i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 5000) SELECT hex(random_bytes(512)) FROM n;"
     )
-    damage(host, services[1], "app/filler.ibd")
+    damage(host, services[1], "paused-data/_data/app/filler.ibd")
     assert "shared is encrypted, a general tablespace" in " ".join(run("backup_data").readable().split())
     verdicts = {each["source"]: each for each in run("verify_backup").stats["quorate_verify_backup"]["data"]}
     assert "corrupt" in verdicts["paused-data"]["problem"].lower(), verdicts
@@ -225,7 +228,7 @@ def damage(host, service, pattern):
     """Stop a database, so that its log cannot repair anything, and overwrite the middle of the largest of these files."""
     host.docker("service", "scale", "--detach", f"{service.name}=0")
     wait_until(lambda: not service.containers(), timeout=120, what="the end of the task")
-    files = host.docker_directory.glob(f"volumes/{service.name}?data/_data/{pattern}")
+    files = host.docker_directory.glob(f"volumes/{pattern}")
     with max(files, key=lambda file: file.stat().st_size).open("r+b") as file:
         file.seek(os.fstat(file.fileno()).st_size // 5)
         file.write(b"\x55" * 65536)
@@ -250,7 +253,7 @@ def test_mongodb_returns_with_its_users_and_every_acknowledged_document(host, pl
     example.verify_and_restore("pause", on_a_new_host=True)
     run_pymongo(example.service, MONGODB_ASSERTIONS + ledger)
 
-    damage(example.service.lab.host("m1"), example.service, "collection-*")
+    damage(example.service.lab.host("m1"), example.service, "chat_data/_data/collection-*")
     assert "checksum" in example.problem_of_a_new_backup(tmp_path / "damaged")
 
 

@@ -15,12 +15,13 @@ set -- "--dbpath=$data" "--logpath=$work/log" "--unixSocketPrefix=$work" --bind_
 [ ! -d "$data/admin" ] || set -- "$@" --directoryperdb
 [ ! -d "$data/index" ] && [ ! -d "$data/admin/index" ] || set -- "$@" --wiredTigerDirectoryForIndexes
 
+# The innermost message of the first errors in the log, which is JSON.
 errors() {
-    grep -E '"s":"[EF]"' "$work/log" | head -n 3 | cut -c 1-400
+    grep -m 2 -E '"s":"[EF]"' "$work/log" | sed 's/.*"msg":"\([^"]*\)".*/\1/' | cut -c 1-250
 }
 
 mongod --fork "$@" >/dev/null || fail "The server does not start on the copy: $(errors)"
-mongodump --host=127.0.0.1 --archive >/dev/null 2>"$work/report" || fail "$(tail -n 2 "$work/report") $(errors)"
+mongodump --host=127.0.0.1 --archive >/dev/null 2>"$work/report" || fail "Could not read all documents: $(errors || tail -n 2 "$work/report")"
 mongod --shutdown "--dbpath=$data" >/dev/null
 grep 'done dumping' "$work/report" | grep -Ev 'dumping .?(admin|config)\.' >/dev/null ||
     fail "The database in the copy has no collections. Check that the service uses the selected volume."

@@ -73,7 +73,8 @@ consistency=--single-transaction
 # With --flush-privileges, a restore activates the accounts before it creates their views.
 began=$(date +%s)
 mysqldump "$@" --all-databases "$consistency" --routines --events --flush-privileges --hex-blob --no-tablespaces \
-    --max-allowed-packet=1G --set-gtid-purged=OFF --skip-dump-date
+    --max-allowed-packet=1G --set-gtid-purged=OFF --skip-dump-date ||
+    fail "If mysqldump names a view, repair or drop that view. Or: $use_pause"
 echo "SELECT 'end of the dump';"
 [ -z "$unsafe" ] || echo "quorate.swarm blocked writes: $(($(date +%s) - began)) s. All tables are locked for the dump, because \
 $unsafe has no transactions. Convert such tables with ALTER TABLE ... ENGINE=InnoDB. Or: $use_pause" >&2

@@ -13,10 +13,11 @@ errors() {
     grep -m 3 -F '[ERROR]' "$work/log" || tail -n 8 "$work/log"
 }
 
-# run_server OPTION...
+# run_server OPTION...: it accepts the tables that only an earlier version, or other settings, could create.
 run_server() {
     mysqld --no-defaults --user=root "$socket" "--pid-file=$work/pid" --skip-networking --loose-mysqlx=OFF \
-        --loose-skip-slave-start --event-scheduler=OFF --secure-file-priv=NULL --max-allowed-packet=1G "$@" >"$work/log" 2>&1
+        --loose-skip-slave-start --event-scheduler=OFF --secure-file-priv=NULL --max-allowed-packet=1G \
+        --innodb-strict-mode=OFF --loose-restrict-fk-on-non-standard-key=OFF "$@" >"$work/log" 2>&1
 }
 
 # start_server OPTION...: returns 1 if the server ends instead.

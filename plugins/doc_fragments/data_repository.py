@@ -100,7 +100,7 @@ options:
         version_added: 2.0.0
         suboptions:
           service: {description: The name of the task's service., type: str, required: true}
-          slot: {description: "The task's slot, or V(0) in a global service.", type: int, default: 0}
+          slot: {description: "The task's slot, or V(0) for any task of the service on this host.", type: int, default: 0}
           before: {description: Not used here., type: str, default: ""}
           after: {description: The shell script., type: str, default: ""}
           timeout: {description: Seconds that it may take., type: int, default: 300}

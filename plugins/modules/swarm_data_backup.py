@@ -113,7 +113,7 @@ options:
     version_added: 2.0.0
     suboptions:
       service: {description: The name of the task's service., type: str, required: true}
-      slot: {description: "The task's slot, or V(0) in a global service.", type: int, default: 0}
+      slot: {description: "The task's slot, or V(0) for any task of the service on this host.", type: int, default: 0}
       before: {description: Shell script that runs first., type: str, default: ""}
       after: {description: Shell script that runs as soon as the copy is safe., type: str, default: ""}
       timeout: {description: Seconds that each script may take., type: int, default: 300}

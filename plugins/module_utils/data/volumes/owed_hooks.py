@@ -40,7 +40,7 @@ class TaskHook:
     """The commands that run in a task before and after its data is copied."""
 
     service: str
-    slot: int  #: 0 in a global service
+    slot: int  #: 0 for any task of the service on this host
     before: str = ""
     after: str = ""
     timeout: int = DEFAULT_TIMEOUT  #: seconds for each

@@ -58,9 +58,10 @@ def hooks_after_restore(play: Play, point: Point, copy: Copy) -> list[TaskHook]:
     hooks = []
     for use in copy.uses:
         service = point.services.get(use.service)
-        if service and service.after and not use.read_only:
+        if service and service.after and use.slots and not use.read_only:
+            slots = use.slots if "Task.Slot" in use.template else [0]  # any task of the node may get this data now
             after = str(overrides_of(play.shared.swarm_data_services, use.service).get("after") or service.after)
-            hooks += [TaskHook(use.service, slot, after=after, timeout=service.timeout) for slot in use.slots]
+            hooks += [TaskHook(use.service, slot, after=after, timeout=service.timeout) for slot in slots]
     return hooks
 
 

@@ -68,6 +68,11 @@ class DataSelection:
         self.notes += [
             _deleted_note(item) for item in swarm.items if item.is_deleted and self._why_unwanted(item) == _DELETED
         ]
+        self.notes += [
+            f"Service {name} has no volume or bind mount, so its commands before and after a backup do not run"
+            for name, settings in self.settings.items()
+            if settings.has_hooks and not swarm.services[name].mounts
+        ]
         self.doubtful_nodes: list[str] = []
         self.failures = [
             *self._service_problems(),

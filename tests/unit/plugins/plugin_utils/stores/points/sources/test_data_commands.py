@@ -84,11 +84,13 @@ def test_mongodb_is_paused_and_checked_unless_it_has_its_own_dump():
 
 def test_restored_data_is_owed_the_second_command_in_each_task_that_wrote_to_it():
     service = recorded({"before": "on", "after": "off", "timeout": "20"})
-    uses = [Use("db", "data", "/data", [1, 2]), Use("db", "data", "/copy", [3], read_only=True)]
+    uses = [Use("db", "data{{.Task.Slot}}", "/data", [1, 2]), Use("db", "data", "/copy", [3], read_only=True)]
     copy = copy_of("data", "w1", *uses)
     owed = commands.hooks_after_restore(*arguments(service, {})[:2], copy)
     assert [(str(hook), hook.after, hook.timeout) for hook in owed] == [("db.1", "off", 20), ("db.2", "off", 20)]
     assert commands.hooks_after_restore(*arguments(service, {"after": "corrected"})[:2], copy)[0].after == "corrected"
+    any_slot = copy_of("data", "w1", Use("db", "data", "/data", [2]))
+    assert [hook.slot for hook in commands.hooks_after_restore(*arguments(service, {})[:2], any_slot)] == [0]
     assert commands.hooks_after_restore(*arguments(recorded({"before": "on"}), {})[:2], copy) == []
 
 

@@ -152,6 +152,11 @@ def test_a_live_copy_with_commands_does_not_wait_for_other_services():
     assert groups(found) == [("live", ["a", "c"]), ("live", ["b"])]
 
 
+def test_commands_that_cannot_run_are_named():
+    found = select(app("a", "a", after="off"), app("b", after="off"), volumes={"w1": ["a"]}, swarm_data_select=["all"])
+    assert [note.partition(",")[0] for note in found.notes] == ["Service b has no volume or bind mount"]
+
+
 def test_a_copy_is_live_only_if_all_writers_allow_it():
     apps = app("a", "own", "common", method="live"), app("b", "common")
     found = select(*apps, volumes={"w1": ["own", "common"]}, swarm_data_select=["all"])

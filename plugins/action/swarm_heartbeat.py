@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.swarm.plugins.module_utils import say
@@ -16,6 +18,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import SwarmE
 from ansible_collections.quorate.swarm.plugins.module_utils.listing import abridged
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.messages.results import renders_messages
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.console import print_line
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.excerpt import excerpt
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat import Signal, monitor_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.heartbeat_verdict import (
     OPERATIONS,
@@ -121,8 +124,8 @@ class _Report:
 
     def notify(self) -> None:
         """Notify of the hosts that have failed, and of those that have succeeded after a failure."""
-        operation = self._operation
-        marks = FailureMarks(operation, self._settings.variables.get("ansible_inventory_sources", ()))
+        subject = self._subject()
+        marks = FailureMarks(subject, self._settings.variables.get("ansible_inventory_sources", ()))
         recipients, is_complete = notified_hosts(self._settings)
         if not is_complete:
             self.warnings.append(str(UNREADABLE))
@@ -131,13 +134,20 @@ class _Report:
             good = [host for host in hosts if host not in failed]
             if failed:
                 marks.add(failed)
-                self._send(urls, Notification.of_failure(operation, self._managers_among(failed), self.failures))
-            if not (good and is_served(operation, self._variables, good)):
+                self._send(urls, Notification.of_failure(subject, self._managers_among(failed), self.failures))
+            if not (good and is_served(self._operation, self._variables, good)):
                 continue
             if self.is_test or marks.has_any(good):
                 describe = Notification.of_trial if self.is_test else Notification.of_recovery
-                if self._send(urls, describe(operation, self._managers_among(good))):
+                if self._send(urls, describe(subject, self._managers_among(good))):
                     marks.remove(good)
+
+    def _subject(self) -> str:
+        """Name the operation. A good verification of one repository says nothing about another."""
+        with contextlib.suppress(AnsibleError):  # the role has failed with that error
+            if self._operation == "verify_backup" and (secondary := self._settings.get("swarm_data_use_copy")):
+                return f"verify_backup of the secondary repository {secondary}"
+        return self._operation
 
     def _managers_among(self, hosts: list[str]) -> list[str]:
         managers = self._settings.variables["groups"].get(self._settings.get("swarm_managers_group"), ())
@@ -149,7 +159,7 @@ class _Report:
         self.warnings += problems
         is_sent = len(problems) < len(urls)
         if is_sent:
-            self.lines.add(f"Notification sent: {notification.title}.")
+            self.lines.add(f"Notification sent: {excerpt(notification.title)}.")
         return is_sent
 
 

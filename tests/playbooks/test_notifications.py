@@ -14,7 +14,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from aiosmtpd.controller import Controller
-from cases import RED
+from cases import RED, swarm_with_data
 
 SECRET = "hunter2hunter2"
 REFUSED = {"swarm_copies": [{"<b>@everyone</b>": "red"}]}
@@ -107,6 +107,18 @@ def test_a_service_that_fails_is_named_and_changes_no_exit_status(swarm, inbox, 
         assert "Could not notify entry 1 of swarm_notify_urls (JSON)" in output
         assert "Could not use entry 2 of swarm_notify_urls" in output
         assert SECRET not in output + (swarm.world.folder / "results").read_text()
+
+
+@pytest.mark.thorough
+def test_a_good_main_repository_is_no_all_clear_for_a_secondary_one(site, inbox, tmp_path):
+    site.environment["XDG_STATE_HOME"] = str(tmp_path / "state")
+    options = {**swarm_with_data(site), "swarm_notify_urls": [inbox.chat]}
+    assert site.play("backup_data", **options).status == 0
+    assert site.play("verify_backup", "swarm_data_use_copy=offsite", **options).status == 2
+    assert site.play("verify_backup", **options).status == 0
+    assert [post["title"].partition(" for")[0] for post in inbox.posts] == [
+        "verify_backup of the secondary repository offsite FAILED"
+    ]
 
 
 @pytest.mark.thorough

@@ -29,6 +29,7 @@ from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.u
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.invocation import Invocation
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.preflight import (
     foresee_data_repository,
+    foresee_secondary,
     given_settings,
 )
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.trial import (
@@ -57,6 +58,8 @@ class ActionModule(PrivateAction):
             if options_to_add := error.details.get("arguments"):  # in a result, its quotes would be escaped
                 print_line(self._display, f"  To run Ansible as you do now, add: {options_to_add}")
             return {**result, **failure(error)}
+        if outcome.get("playbook") == BACKUP_DATA and Settings.of(self, task_vars).is_fixed("schedule_inventory"):
+            outcome["secondary"] = foresee_secondary(Settings.of(self, task_vars))
         for line in outcome.get("lines", ()):
             print_line(self._display, f"  {task_vars['inventory_hostname']}: {line}")
         return {**result, "changed": False, "directory": trial.directory, **outcome}
@@ -112,13 +115,10 @@ class ActionModule(PrivateAction):
             return {**chosen, "omits_remote_copies": any(findings.has_remote_copies for findings in hosts)}
         remedy, user = (caller.remedy_for(trial), caller.user) if caller else ("", "")
         lines = trial.judge(tried, given, remedy, user)
-        secondaries = {findings.secondary for findings in hosts if findings.has_data_repository}
         return {
             "lines": lines,
             "playbook": trial.playbook,
             "has_data_repository": has_repository,
             "has_alerts": any(findings.has_alerts for findings in hosts),
-            "has_offsite": not has_repository
-            or any(findings.secondary or findings.is_on_backend for findings in hosts),
-            "secondary": secondaries.pop() if len(secondaries) == 1 else "",
+            "has_offsite": not has_repository or any(findings.has_offsite for findings in hosts),
         }

@@ -95,7 +95,7 @@ omits_remote_copies:
   version_added: 2.0.0
 has_alerts: {description: Whether a failure is reported to people or a monitor., returned: after a trial, type: bool, version_added: 2.0.0}
 has_offsite: {description: False if all data stays on the controller., returned: after a trial, type: bool, version_added: 2.0.0}
-secondary: {description: The first secondary repository that all swarms have., returned: after a trial, type: str, version_added: 2.0.0}
+secondary: {description: The first secondary repository that all swarms have., returned: for the run's own inventory, type: str, version_added: 2.0.0}
 playbook: {description: The given or chosen playbook., returned: success, type: str, version_added: 2.0.0}
 directory: {description: The given or chosen directory., returned: success, type: str, version_added: 2.0.0}
 """

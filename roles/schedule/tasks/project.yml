@@ -1,4 +1,7 @@
 ---
+- name: Find the installed schedules
+  ansible.builtin.import_tasks: installed.yml
+
 - name: Take the inventory, the user and the environment from this run
   quorate.swarm.swarm_plan:
     operation: schedule

@@ -210,10 +210,17 @@ def host_report(play: Play) -> Plan:
     return Plan(verdict=[] if play.check else [play.required("plan", SchedulePlan).verdicts[host]])
 
 
-@PLANNER.phase()
+@PLANNER.phase(required=["__schedule_locks"])
 def project(play: Play) -> ProjectPlan:
-    """Take the options that are not given from this run, if the schedule is for the controller."""
-    return ProjectPlan.of(play.for_host(play.hosts[0]).options_for(ScheduleOptions), _caller(play))
+    """Take the options that are not given from this run, if the schedule is for the controller.
+
+    A cron job is removed from the crontab of root or schedule_user if that has it, and otherwise from the caller's.
+    """
+    host = play.hosts[0]
+    options = play.for_host(host).options_for(ScheduleOptions)
+    installed = installed_schedules(play.outcome("locks", _CommandResult, host).read_as(_CommandResult).stdout)
+    is_in_crontab = any((schedule.name, schedule.crontab) == (options.name, options.user) for schedule in installed)
+    return ProjectPlan.of(options, None if options.state == "absent" and is_in_crontab else _caller(play))
 
 
 def _caller(play: Play) -> Invocation | None:

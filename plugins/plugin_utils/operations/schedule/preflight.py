@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import hashlib
 import json
@@ -70,8 +71,7 @@ class PreflightFindings:
     has_remote_copies: bool = False  #: whether swarm_copies has a destination that is no directory of the controller
     in_home: list[str] = dataclasses.field(default_factory=list)  #: variables that store backups below `~`
     has_alerts: bool = False
-    secondary: str = ""  #: selects the first secondary repository
-    is_on_backend: bool = False  #: whether the main repository is no directory of the controller
+    has_offsite: bool = False  #: whether there is a secondary repository, or the main one is not on the controller
     missing_escrow: str = ""  #: the absolute path of an escrow file that does not exist
 
     def as_line(self) -> str:
@@ -129,10 +129,7 @@ def inspect(action: t.Any, settings: Settings, compared: t.Sequence[str], login:
             findings.missing_escrow = os.path.abspath(parse_path(file))
         for repository in _repositories(settings, role, values):
             _require_usable(repository)
-            if repository.is_copy:
-                findings.secondary = findings.secondary or repository.name or "1"
-            else:
-                findings.is_on_backend = not repository.local_path
+            findings.has_offsite |= repository.is_copy or not repository.local_path
             if repository.is_directory:
                 findings.notes.append(f"{repository.variable} is {repository.location}")
         findings.in_home = [name for name in (MAIN, COPIES) if findings.notes and _names_home(values.get(name))]
@@ -158,6 +155,16 @@ def foresee_data_repository(settings: Settings, arguments: t.Sequence[str]) -> b
             t"If it has none, add {say.options({'schedule_playbook': 'quorate.swarm.backup'})}",
         )
     return False
+
+
+def foresee_secondary(settings: Settings) -> str:
+    """Return the value of swarm_data_use_copy that selects the first secondary repository of every swarm; empty if none does."""
+    selectors = set()
+    for host in settings.variables["groups"].get(settings.get("swarm_managers_group"), ()):
+        with contextlib.suppress(AnsibleError):  # the backup reports that
+            copies = copies_of(settings.for_host(host))
+            selectors.add(copies[0].selector if copies else "")
+    return selectors.pop() if len(selectors) == 1 else ""
 
 
 def _names_home(value: t.Any) -> bool:

@@ -20,6 +20,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import ROLES, options_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule import planner as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.invocation import Invocation
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
 RELEASED = Path(__file__).parents[4] / "fixtures/released"
@@ -248,7 +249,7 @@ def test_an_installed_data_schedule_is_updated_and_keeps_its_lock_of_the_invento
     inventory, lock = '"/etc/quorate/in ventory.yml"', '"/etc/quorate/.in ventory.yml.root.lock"'
     start = f"ExecStart=/usr/bin/flock --close --timeout 3600 {lock} flock --close --timeout 3600 {inventory}"
     installed = f"{start} ansible-playbook -i {inventory} {limit}quorate.swarm.backup_data"
-    tasks = yaml.safe_load((ROLES / "schedule/tasks/job.yml").read_text())
+    tasks = yaml.safe_load((ROLES / "schedule/tasks/installed.yml").read_text())
     (task,) = (task for task in tasks if task["name"].startswith("Find out which files"))
     found = re.search(task["ansible.builtin.command"]["argv"][2], installed)
     service, dummy = encode(planned(**DATA, timer=True, installed=found[0]).steps["m1"])["units"]
@@ -274,7 +275,7 @@ def install_data_schedule(method: str, tmp_path: Path, **options: Any) -> str:
         (tmp_path / "root").write_text(f"#Ansible: data\n0 2 * * * {step.job.job}\n")
     else:
         (tmp_path / "data.service").write_text(step.units[0].text)
-    tasks = yaml.safe_load((ROLES / "schedule/tasks/job.yml").read_text(encoding="utf-8"))
+    tasks = yaml.safe_load((ROLES / "schedule/tasks/installed.yml").read_text(encoding="utf-8"))
     (grep,) = (task["ansible.builtin.command"]["argv"] for task in tasks if task.get("register") == "__schedule_locks")
     return subprocess.check_output([*grep[:3], tmp_path], text=True)
 
@@ -339,3 +340,13 @@ def test_a_schedule_of_backup_becomes_the_one_that_stores_the_data(method: str, 
     assert default_playbook(installed, name="data") == ""
     lines = str(planned(installed=installed, name="data", playbook=DATA["playbook"]).lines)
     assert "no longer in swarm_copies" in lines and "will no longer run" not in lines
+
+
+@pytest.mark.parametrize(
+    ("state", "crontab", "user"), [("absent", "root", "root"), ("absent", "ops", "ops"), ("present", "root", "ops")]
+)
+def test_a_cron_job_is_removed_from_the_crontab_that_has_it(monkeypatch, state, crontab, user) -> None:
+    monkeypatch.setattr(module, "_caller", lambda play: Invocation("ops", "", "/srv", False, {}))
+    path = f"/var/spool/cron/crontabs/{crontab}"
+    installed = f"{path}:#Ansible: nightly\n{path}:flock --close --timeout 1 lock ansible-playbook -i /hosts a.b.c"
+    assert planned(phase=module.project, state=state, installed=installed).user == user

@@ -1914,6 +1914,8 @@ releases:
         - rebalance - restart no service for a move that standalone containers or
           a taken host port prevent, and stop after a move that has missed.
         - report - refuse to run without ``report_directory``.
+        - report - write to ``report_host`` as root, also if the login user is another
+          one.
         - restore - a rerun starts the services that an interrupted run has stopped.
         - restore - name any archive that is newer than the recovery point, with the
           command that brings its later objects back.
@@ -2047,6 +2049,7 @@ releases:
       - libraries.yml
       - porting-guide.yml
       - quoted-backup-directory.yml
+      - report-become.yml
       - revoked-stays-revoked.yml
       - setup-and-alerts.yml
       - short-manual.yml

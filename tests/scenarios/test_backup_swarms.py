@@ -112,7 +112,7 @@ def test_report_on_both_swarms(large: Lab, small: Lab, inventory: Path, playbook
     role = {"role": "quorate.swarm.report", "vars": {**report, **site, **ACCEPTED}}
     plays = [{"name": "Morning page", "hosts": "engines", "roles": [role]}]
     run = playbook(large, plays, inventory=inventory)
-    assert set(changes(run)) == {"Write the metrics", "Write the report"}
+    assert set(changes(run)) == {"Write the metrics", "Write the report on the controller"}
     for swarm, managers in zip(names, (3, 1), strict=True):
         written = (metrics / f"quorate_swarm_health_{swarm}.prom").read_text()
         assert f'quorate_swarm_managers_reachable{{cluster_id="{swarm}"}} {managers}\n' in written

@@ -123,3 +123,9 @@ def test_the_profile_newest_replaces_the_programs(lab_factory, engine):
 def release(output):
     """The major and minor number of the first version that a program prints."""
     return tuple(map(int, re.search(r"(\d+)\.(\d+)", output).groups()))
+
+
+def test_the_report_is_written_as_root_on_another_host(lab_factory, engine, playbook):
+    with lab_factory(managers=1, workers=0, engine=f"{engine.partition('+')[0]}+readme") as lab:
+        playbook(lab, "report", {"report_host": "m1", "report_directory": "/srv"})
+        assert lab.host("m1").run("stat -c %U /srv/quorate-swarm.html").stdout == "root\n"

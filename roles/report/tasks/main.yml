@@ -33,7 +33,7 @@
   register: __report_plan
   run_once: true
 
-- name: Write the report
+- name: Write the report on another host
   ansible.builtin.template:
     src: "page.{{ __report_file[1] }}.j2"
     dest: "{{ __report_placed.directory }}/quorate-swarm.{{ __report_file[1] }}"
@@ -42,15 +42,30 @@
   loop_control:
     loop_var: __report_file
     label: "{{ __report_file[1] }}"
-  delegate_to: "{{ __report_placed.host | default('localhost') }}"
+  delegate_to: "{{ __report_placed.host }}"
+  become: true
   vars:
-    __report_placed: "{{ __report_plan.pages[__report_file[0]] if __report_file is defined else {} }}"
-    # Never escalate on the controller, whatever the inventory says: a job runner is not root, and need not be.
-    ansible_become: >-
-      {{ __report_placed.host | default('localhost') != 'localhost'
-         and hostvars[__report_placed.host].ansible_become | default(true) | bool }}
+    __report_placed: "{{ __report_plan.pages[__report_file[0]] }}"
   diff: false
   run_once: true
+  when: __report_placed.host != 'localhost'
+
+- name: Write the report on the controller
+  ansible.builtin.template:
+    src: "page.{{ __report_file[1] }}.j2"
+    dest: "{{ __report_placed.directory }}/quorate-swarm.{{ __report_file[1] }}"
+    mode: "0644"
+  loop: "{{ range(__report_plan.pages | length) | product(['html', 'md']) | map('list') | list }}"
+  loop_control:
+    loop_var: __report_file
+    label: "{{ __report_file[1] }}"
+  delegate_to: localhost
+  vars:
+    __report_placed: "{{ __report_plan.pages[__report_file[0]] }}"
+    ansible_become: false # whatever the inventory says: a job runner is not root, and need not be
+  diff: false
+  run_once: true
+  when: __report_placed.host == 'localhost'
 
 - name: Say where the report is
   quorate.swarm.swarm_plan:

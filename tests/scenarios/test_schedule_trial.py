@@ -25,7 +25,9 @@ from quorate_lab.process import wait_until
 pytestmark = pytest.mark.sequence
 
 ROOT = Path(__file__).parents[2]
-SCHEDULE, CHECK = re.findall(r"```console\n(.*?)\n```", (ROOT / "docs/runbooks/schedule.md").read_text(), re.DOTALL)
+SET_UP, CHECK, SCHEDULE = re.findall(
+    r"```console\n(.*?)\n```", (ROOT / "docs/runbooks/schedule.md").read_text(), re.DOTALL
+)
 AS_OPS = "-e schedule_user=ops -e schedule_program=/home/ops/venv/bin/ansible-playbook"
 VAULT = ["--vault-password-file", "/home/ops/vault-password"]
 INSTALLED = "cat /etc/systemd/system/quorate-* /var/spool/cron/crontabs/* 2>/dev/null; true"
@@ -174,3 +176,15 @@ def test_a_timer_of_release_1_5_0_runs_after_the_upgrade_unless_a_variable_was_r
     assert host.run("systemctl start quorate-swarm-backup", check=False).returncode != 0
     assert heartbeats(host, "monitor") == [*before, "up", "down"]
     assert "backup_collect_to by swarm_copies" in refusal(host, command())
+
+
+def test_the_setup_installs_two_cron_jobs_and_runs_both(host: Host) -> None:
+    as_ops(host, command(schedule_state="absent"))
+    host.run("rm -rf /etc/quorate/group_vars/swarm_managers.yml /var/backups/quorate-swarm")
+    set_up = f"cd /etc/quorate; {SET_UP.replace('-i inventory', '-i inventory.yml')} {shlex.join(VAULT)} -e schedule_method=cron"
+    assert "its first run of backup and verify_backup has succeeded" in as_ops(host, set_up).stdout
+    assert list(host.disk.glob("var/backups/quorate-swarm/*.tar.gz"))
+    jobs = re.findall(r"(?m)^(\S+ \S+ \S+ \S+ \S+) cd .* quorate\.swarm\.(\w+)", as_ops(host, "crontab -l").stdout)
+    assert jobs == [("0 2 * * *", "backup"), ("0 8 * * 0", "verify_backup")]
+    as_ops(host, f"{set_up} -e schedule_state=absent")
+    assert "quorate" not in host.run(INSTALLED).stdout

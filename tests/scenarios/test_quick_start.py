@@ -111,7 +111,8 @@ def test_the_production_setup_from_a_tarball(
         if earlier_release:
             password = OFFSITE_PASSWORD
             write_files(controller, fill_in(page, controller, bucket, password))
-            # the step of the porting guide
+            # the steps of the porting guide
+            as_ops(controller, "sed -i /^verify_backup_host:/d swarm/verify.yml")
             as_ops(controller, f"echo swarm_backup_password: {password} >>swarm/group_vars/all/vault.yml")
         else:
             (controller.disk / "home/ops/swarm/inventory").write_text(code_blocks(FIRST_BACKUP, "ini")[0])

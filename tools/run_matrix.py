@@ -86,7 +86,8 @@ and combinations of versions. The other scenarios run on Engine 26.1 by default.
 ## AWX
 
 Release 2.0.0 has run once on AWX 24.6.1 with podman, in an execution environment with Python 3.15: `configure.yml`, the nightly data backup,
-notifications, and a restore from the survey. The nightly workflow ran up to its report, which was corrected afterwards. Not run: `ansible-builder` and Kubernetes.
+notifications, and a restore from the survey. The nightly workflow ran up to its report, which was corrected afterwards.
+Not run: `ansible-builder` and Kubernetes.
 
 ## Engine 29
 

@@ -216,7 +216,8 @@ def test_the_layouts_of_mysql(host, playbook, tmp_path):
 
     services[0].container().sql("CREATE TABLESPACE shared; CREATE TABLE placed (n INT) TABLESPACE shared;")
     services[1].container().sql(
-        "SET cte_max_recursion_depth = 9000; INSERT INTO filler WITH RECURSIVE n (i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 5000) SELECT hex(random_bytes(512)) FROM n;"
+        "SET cte_max_recursion_depth = 9000; INSERT INTO filler "
+        "WITH RECURSIVE n (i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 5000) SELECT hex(random_bytes(512)) FROM n;"
     )
     damage(host, services[1], "paused-data/_data/app/filler.ibd")
     assert "shared is encrypted, a general tablespace" in " ".join(run("backup_data").readable().split())

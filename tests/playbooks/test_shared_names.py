@@ -19,6 +19,8 @@ pytestmark = pytest.mark.slow
 #: The names of an option, an ordinary word, services with their volumes, and a host in another swarm.
 HOSTNAMES = {"m1": "wait_timeout", "m2": "swarm", "m3": "queue", "w1": "db", "w2": "web", "b1": "m3"}
 UNIQUE = "-vm7"
+#: The cases that every change has to pass. All playbooks print their names through the same code.
+SAMPLE = ("backup_data", "health", "recover_quorum", "restore_with_data")
 #: What differs from run to run: times, durations, keys and temporary names.
 VARYING = r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?Z?|\[\d\d:\d\d\]|[\d.]+ k?[sB]\b|\b[0-9a-f]{8,}\b|ansible-local-\S+"
 #: The places at which a message is about the host name itself.
@@ -46,7 +48,11 @@ def sites(tmp_path, ansible):
 
 
 @pytest.mark.parametrize(
-    "prepare", [*CASES.values(), restore_with_data, replay_with_data], ids=lambda case: case.__name__
+    "prepare",
+    [
+        pytest.param(case, id=case.__name__, marks=[] if case.__name__ in SAMPLE else pytest.mark.thorough)
+        for case in (*CASES.values(), restore_with_data, replay_with_data)
+    ],
 )
 def test_host_names_that_mean_something_else(sites, prepare):
     outputs = []

@@ -87,7 +87,7 @@ def plan(play: Play) -> ReportPlan:
         others[_place(play, [other.host] if has_place else play.hosts)].append(other)
     decided = ReportPlan()
     places = list({**swarms, **others}) or [_place(play, play.hosts)]
-    # The controller comes last: ansible-core 2.22 would keep its connection for the later items of the task's loop.
+    # The controller comes last, as in the role, which writes to the other hosts first.
     for host, directory in sorted(places, key=lambda place: place[0] == "localhost"):
         page = _page(play, swarms[host, directory], others[host, directory])
         decided.pages.append(PlacedPage(host, directory, page))

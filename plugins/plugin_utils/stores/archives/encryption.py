@@ -31,6 +31,8 @@ _WRONG_PASSWORD = "Decryption failed"
 _TOO_SLOW = "Excessive work"
 #: pyrage times a few milliseconds of scrypt, and refuses a file that would take 16 s. A busy moment misleads it.
 _TIMINGS = 5
+#: What the program age says of a damaged file (age.go, Decrypt(), and internal/stream).
+_DAMAGE = ("failed to read header", "bad header MAC", "failed to read nonce", "payload chunk", "unexpected EOF")
 
 
 def known_passwords(settings: Settings) -> list[str]:
@@ -103,7 +105,7 @@ def _try_password(content: bytes, password: str, attempted: str) -> bytes | None
 
 
 def decrypt_with_identity(encrypted: Path, target: Path, identity: str) -> None:
-    """Decrypt a file that was encrypted for recipients. Raises CopyFailed."""
+    """Decrypt a file that was encrypted for recipients. Raises CopyFailed, or BadArchive for a damaged file."""
     attempted = f"decrypt {encrypted.name}"
     if not identity:
         remedy = "Set swarm_archive_age_identity to the identity file that decrypts the archive"
@@ -118,11 +120,20 @@ def decrypt_with_identity(encrypted: Path, target: Path, identity: str) -> None:
         raise damaged from None
     command = ["age", "--decrypt", "--identity", "-", "--output", str(target), str(encrypted)]
     try:
-        done = subprocess.run(command, input=keys, capture_output=True, text=True, check=False)
+        done = subprocess.run(command, input=keys, capture_output=True, text=True, check=False, start_new_session=True)
     except OSError as error:
         raise CopyFailed(attempted, t"age: {say.quoted(error.strerror)}", "Install age on the controller") from error
     if done.returncode and 'reading "-"' in done.stderr:  # the rest of that message may quote the key
         raise damaged
+    if done.returncode and "could not read passphrase" in done.stderr:
+        key = Path(identity).expanduser()
+        copy = f"{key}.open"
+        opening = say.command(t"install -m 600 {key} {copy} && ssh-keygen -p -N '' -f {copy}")
+        remedy = t"Use a copy of the key without the passphrase, and delete that afterwards. For an SSH key: {opening}"
+        raise CopyFailed(attempted, f"{identity} has a passphrase, for which Ansible cannot ask", remedy)
+    if done.returncode and any(words in done.stderr for words in _DAMAGE):
+        cause = t"it is damaged or cut short ({say.quoted(done.stderr.splitlines()[0])})"
+        raise BadArchive(attempted, cause, "Use another copy")
     if done.returncode:
         remedy = "Use the identity for which the archive was encrypted"
         raise CopyFailed(attempted, say.quoted(done.stderr.strip()), remedy)

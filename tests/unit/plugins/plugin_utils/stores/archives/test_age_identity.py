@@ -9,11 +9,11 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.errors import CopyFailed
+from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, CopyFailed
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.archives.encryption import decrypt_with_identity
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
-pytestmark = needs("age", "age-keygen")
+pytestmark = needs("age", "age-keygen", "ssh-keygen")
 CONTENT = b"an archive"
 
 
@@ -62,3 +62,22 @@ def test_a_missing_one_is_named(identity):
     identity.unlink()
     with pytest.raises(CopyFailed, match=f"{identity}.*[Nn]o such file"):
         decrypted(identity)
+
+
+@pytest.mark.parametrize("kept", [0, 40, -1])
+def test_a_cut_archive_is_not_blamed_on_it(identity, kept):
+    archive = identity.with_name("swarm.tar.gz.age")
+    archive.write_bytes(archive.read_bytes()[:kept])
+    with pytest.raises(BadArchive, match="Use another copy"):
+        decrypted(identity)
+
+
+def test_one_with_a_passphrase_gets_a_command_that_makes_a_usable_copy(tmp_path):
+    key = tmp_path / "ssh key"
+    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "phrase", "-f", key], check=True)
+    subprocess.run(["age", "-R", f"{key}.pub", "-o", tmp_path / "swarm.tar.gz.age"], input=CONTENT, check=True)
+    with pytest.raises(CopyFailed, match="has a passphrase") as caught:
+        decrypted(key)
+    command = str(caught.value).rpartition(": ")[2].removesuffix(".")
+    subprocess.run(f"{command} -P phrase", shell=True, check=True)
+    assert decrypted(key.with_name("ssh key.open")) == CONTENT

@@ -11,7 +11,7 @@ from contextlib import suppress
 
 import pytest
 from helpers.backup import ask, fill, grow, leader, node_id, wait_until_healthy
-from helpers.damage import state
+from helpers.damage import state, write_snapshot
 from helpers.restore import STATE, engine_off, engine_on, knows_of_loss, managers, unlock
 
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive
@@ -87,25 +87,29 @@ def join(lab, name, *, through):
 @pytest.mark.parametrize(
     ("version", "log", "autolock"),
     [
+        (DEFAULT_ENGINE, "short", False),
         (DEFAULT_ENGINE, "young", False),
         pytest.param(DEFAULT_ENGINE, "segments", True, marks=pytest.mark.matrix),
         *(
             pytest.param(engine, log, autolock, marks=pytest.mark.matrix)
             for engine in ("20.10", "28.5")
-            for log, autolock in (("young", True), ("segments", False))
+            for log, autolock in (("short", True), ("segments", False))
         ),
     ],
 )
 @pytest.mark.timeout(1500)
 def test_the_swarm_equals_dockers_and_takes_managers(lab_factory, module, version, log, autolock):
-    """A young log has no snapshot. The other has one, and 70 MB after it. Both end with an entry that nobody has agreed on.
+    """A young log has no snapshot, and is left to Docker. The others have one, and 400 kB or 70 MB after it.
 
+    Each ends with an entry that nobody has agreed on.
     Docker cannot force a cluster with autolock, so there the swarm is compared with what it was before the loss.
     """
     with lab_factory(3, 0, autolock, engine=version) as lab:
         survivor = lab.host(leader(lab.host("m1")))
         returning, lost = others = [lab.host(name) for name in ("m1", "m2", "m3") if name != survivor.name]
         fill(survivor)
+        if log == "short":
+            write_snapshot(survivor)
         if log == "segments":
             grow(survivor, 2)
             survivor.docker("swarm", "update", "--snapshot-interval", "10000")
@@ -131,7 +135,10 @@ def test_the_swarm_equals_dockers_and_takes_managers(lab_factory, module, versio
 
         assert result["outcome"] == "recovered", result
         assert "never-agreed" in [change["name"] for change in result["dropped"]]
-        assert ignored_campaigns(survivor) == ignored
+        if log == "young":
+            assert not list(state(survivor).glob("raft/snap*/*.snap"))
+        else:
+            assert ignored_campaigns(survivor) == ignored
         assert objects(survivor) == expected
         assert nodes in (None, node_specs(survivor))
 
@@ -153,7 +160,7 @@ def test_the_swarm_equals_dockers_and_takes_managers(lab_factory, module, versio
         survivor.kill()  # requests go to the leader, so only now do the others answer from their own stores
         wait_until(lambda: managers(fresh) == wanted - {survivor.name}, timeout=120, what="another leader")
         assert objects(fresh) == expected
-        if log == "young":  # it gets a snapshot whose only member is gone
+        if log != "segments":  # the only member that the snapshot or the recovery has left is gone
             fresh.docker("node", "demote", survivor.name)
             written, last = newest_index(fresh), join(lab, "m5", through=fresh)
             wait_until(lambda: newest_index(last) > written, timeout=120, what="the log to arrive", interval=1)

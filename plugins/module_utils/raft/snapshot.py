@@ -80,13 +80,6 @@ def snapshot_name(term: int, index: int) -> str:
     return f"{term:016x}-{index:016x}.snap"
 
 
-def write_snapshot(snapshot: RaftSnapshot, keys: RaftKeys, plain: bytes, *, only_voter: int) -> None:
-    """Write a small new snapshot, for a raft group of one member."""
-    sealed = keys.seal(plain)
-    snapshot.path.parent.mkdir(mode=0o700, exist_ok=True)
-    _replace(snapshot.path, len(sealed), [sealed], _metadata(snapshot, only_voter))
-
-
 def reseal(
     snapshot: RaftSnapshot, keys: RaftKeys, change: t.Callable[[Region], t.Iterable[Region]], *, only_voter: int = 0
 ) -> None:

@@ -11,15 +11,13 @@ later change of members becomes an empty entry. No object is rewritten, so the e
 
 from __future__ import annotations
 
-import itertools
 import typing as t
 from pathlib import Path
 
-from ...file_names import SNAPSHOTS
 from .. import wal
 from ..protobuf import Region, message
 from ..seal import RaftKeys
-from ..snapshot import RaftSnapshot, reseal, snapshot_name, with_members, write_snapshot
+from ..snapshot import reseal, with_members
 from ..store import CHANGES, MEMBERS, Log, RaftMember
 from .segments import Content, LogRewrite, metadata_of
 
@@ -28,22 +26,19 @@ _ADD = 0
 _KNOWN_CHANGES = (_ADD, 1, 2)
 #: Fields of a raftpb.ConfState that SwarmKit fills: voters, and auto_leave, which is always written.
 _KNOWN_CONF_STATE = {1, 5}
-#: The bytes of log that may get a first snapshot. A joining manager forgets the members that a snapshot lacks, and so cannot
-#: answer a later leader before it reaches the entry that adds it. A leader sends 16 MB unanswered (raft.go, DefaultNodeConfig()).
-_LONGEST_YOUNG_LOG = 8 << 20
 
 
 def remove_other_members(state_dir: Path, keys: RaftKeys, address: str, *, is_joined: bool = True) -> bool:
     """Remove all other managers from the raft store of a copy. Its engine will reject them, as after a forced new cluster.
 
-    A store without a snapshot gets one of its first entry, which has no objects, so the log keeps its whole history.
     Files are replaced and never changed in place. After an error the copy is unusable.
 
     Args:
         state_dir: The copy. No engine runs on it.
         keys: The keys of its raft store.
         address: The raft address of its manager, `IP:port`.
-        is_joined: Whether managers may join it later. If so, a long log without a snapshot stays as it is.
+        is_joined: Whether other managers may meet it. If so, a store without a snapshot stays as it is: only a snapshot
+            can list the removed ones, and writing one could stall a later join (docs/development/raft_store.md).
 
     Returns: whether it was done. A store with anything that SwarmKit is not known to write stays as it is.
 
@@ -51,10 +46,10 @@ def remove_other_members(state_dir: Path, keys: RaftKeys, address: str, *, is_jo
         BadArchive: The store is damaged.
     """
     log = Log(state_dir)
+    if is_joined and not log.snapshot.index:
+        return False
     mentioned = _mentioned_members(log, keys)
     if mentioned is None:
-        return False
-    if is_joined and not log.snapshot.index and _is_long(state_dir):
         return False
     segments = wal.segments_from(state_dir, log.snapshot.index)
     own = Region.of(metadata_of(segments[0])).replaced({3: [address.encode()]})
@@ -67,10 +62,6 @@ def remove_other_members(state_dir: Path, keys: RaftKeys, address: str, *, is_jo
     if log.snapshot.index:
         with wal.locate_errors(log.snapshot.path, what="the store in it"):
             reseal(log.snapshot, keys, lambda plain: with_members(plain, only_own), only_voter=raft_id)
-    else:
-        term = next(Log(state_dir).entries()).term
-        first = RaftSnapshot(state_dir / SNAPSHOTS / snapshot_name(term, 1), term, 1)
-        write_snapshot(first, keys, message((2, only_own(Region.of(b""))), (3, b"")), only_voter=raft_id)
 
     def change(record: wal.Record) -> t.Iterator[Content]:
         entry = Region.of(record.data)
@@ -78,17 +69,11 @@ def remove_other_members(state_dir: Path, keys: RaftKeys, address: str, *, is_jo
             yield record.type, record.data
         elif entry.integer(3) > 1:
             yield wal.ENTRY, entry.replaced({1: [CHANGES], 4: [keys.seal(b"")]})
-        else:  # it adds the owner, so that the log still works if the snapshot is lost
+        else:  # without a snapshot, the first entry adds the owner
             yield wal.ENTRY, entry.replaced({4: [keys.seal(message((2, _ADD), (3, raft_id), (4, own)))]})
-            yield wal.SNAPSHOT, message((1, 1), (2, entry.integer(2)))
 
     LogRewrite(change).rewrite(segments, ends_log=True)
     return True
-
-
-def _is_long(state_dir: Path) -> bool:
-    sizes = (len(entry.sealed) for entry in Log(state_dir, checksums=False).entries())
-    return any(total > _LONGEST_YOUNG_LOG for total in itertools.accumulate(sizes))
 
 
 def _mentioned_members(log: Log, keys: RaftKeys) -> set[int] | None:

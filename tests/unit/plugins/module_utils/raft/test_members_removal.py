@@ -12,15 +12,16 @@ import pytest
 
 from ansible_collections.quorate.swarm.plugins.module_utils.archive import opened
 from ansible_collections.quorate.swarm.plugins.module_utils.errors import BadArchive, Refused
+from ansible_collections.quorate.swarm.plugins.module_utils.file_names import SNAPSHOTS
 from ansible_collections.quorate.swarm.plugins.module_utils.operations.recovery import no_election
 from ansible_collections.quorate.swarm.plugins.module_utils.raft import wal
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor import members
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.crc32c import crc32c
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.cut import append, reach
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.members import remove_other_members
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.editor.segments import LogRewrite
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.history import history
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.protobuf import Region, message
-from ansible_collections.quorate.swarm.plugins.module_utils.raft.snapshot import newest_snapshot, reseal
+from ansible_collections.quorate.swarm.plugins.module_utils.raft.snapshot import newest_snapshot, reseal, snapshots
 from ansible_collections.quorate.swarm.plugins.module_utils.raft.store import MEMBERS, Log
 from ansible_collections.quorate.swarm.tests.unit import real_states
 from ansible_collections.quorate.swarm.tests.unit.plugins.module_utils.raft.test_address import own_address
@@ -46,9 +47,33 @@ def leave_alone(state):
     assert not state.path.with_name("scratch").exists()
 
 
+def lay_out_with_snapshot(name, path):
+    """The states with several managers have no snapshot. They get one of their first entry, which adds the first manager."""
+    state = real_states.lay_out(name, path)
+    if snapshots(state.path):
+        return state
+    first = next(Log(state.path).entries())
+    member = keys_of(state).open(first.sealed).part(4).octets()
+    # raftpb.Snapshot{data=1, metadata=2{conf_state=1, index=2, term=3}} in snappb.Snapshot{crc=1, data=2}
+    sealed = keys_of(state).seal(message((2, message((1, member))), (3, b"")))
+    voters = message((1, Region.of(member).integer(1)))
+    content = message((1, sealed), (2, message((1, voters), (2, 1), (3, first.term))))
+    file = state.path / SNAPSHOTS / f"{first.term:016x}-{1:016x}.snap"
+    file.parent.mkdir(exist_ok=True)
+    file.write_bytes(message((1, crc32c(content, 0)), (2, content)))
+
+    def with_record(record):
+        yield record.type, record.data
+        if record.type == wal.ENTRY and Region.of(record.data).integer(3) == 1:
+            yield wal.SNAPSHOT, message((1, 1), (2, first.term))
+
+    LogRewrite(with_record).rewrite(wal.segments_from(state.path, None), ends_log=True)
+    return state
+
+
 @pytest.mark.parametrize("name", real_states.names())
 def test_only_the_members_and_the_uncommitted_entries_go(name, tmp_path):
-    state = real_states.lay_out(name, tmp_path / "swarm")
+    state = lay_out_with_snapshot(name, tmp_path / "swarm")
     before, events = state.contents(), history(state.path, keys_of(state)).events
     (own,) = (member for member in before.members if member.node_id == before.position.node_id)
     leave_alone(state)
@@ -74,13 +99,17 @@ def test_segments_before_the_snapshot_still_lead_to_the_rewritten_ones(tmp_path)
     assert [entry.index for entry in Log(state.path, whole=True).entries()][-1] == state.contents().position.last_index
 
 
-def test_the_log_of_a_young_swarm_works_without_the_new_snapshot(tmp_path):
-    state = real_states.lay_out("28.5-leader", tmp_path / "swarm")
-    assert not state.contents().position.snapshot_index
+@pytest.mark.parametrize("name", ["20.10-follower", "28.5-follower", "28.5-leader", "28.5-forced"])
+def test_a_log_without_a_snapshot_is_edited_only_for_a_test_restore(name, tmp_path):
+    state = real_states.lay_out(name, tmp_path / "swarm")
+    before, contents = files(state), state.contents()
     leave_alone(state)
-    expected = state.contents()
-    newest_snapshot(state.path).path.unlink()
-    assert (state.contents().members, state.contents().objects) == (expected.members, expected.objects)
+    assert files(state) == before
+    assert remove_other_members(state.path, keys_of(state), own_address(state), is_joined=False)
+    (own,) = (member for member in contents.members if member.node_id == contents.position.node_id)
+    assert (state.contents().members, state.contents().objects) == ((own,), contents.objects)
+    assert [entry.index for entry in Log(state.path).entries() if entry.type == MEMBERS] == [1]
+    assert not snapshots(state.path)
 
 
 def test_unknown_fields_of_a_snapshot_are_kept(tmp_path):
@@ -134,17 +163,6 @@ def test_an_unknown_store_is_left_to_the_engine(unknown, tmp_path):
     assert files(state) == before
 
 
-@pytest.mark.parametrize(
-    ("name", "is_joined", "is_edited"), [("leader", True, False), ("leader", False, True), ("snapshot", True, True)]
-)
-def test_a_long_log_gets_no_first_snapshot_that_could_stall_a_join(name, is_joined, is_edited, tmp_path, monkeypatch):
-    state = real_states.lay_out(f"28.5-{name}", tmp_path)
-    monkeypatch.setattr(members, "_LONGEST_YOUNG_LOG", 100)
-    before = files(state)
-    assert remove_other_members(state.path, keys_of(state), own_address(state), is_joined=is_joined) is is_edited
-    assert (files(state) != before) is is_edited
-
-
 def test_a_manager_that_has_joined_from_the_first_snapshot_reaches_back_only_to_the_one_that_it_keeps(tmp_path):
     state = real_states.lay_out("28.5-snapshot", tmp_path)
 
@@ -159,7 +177,7 @@ def test_a_manager_that_has_joined_from_the_first_snapshot_reaches_back_only_to_
 @pytest.mark.parametrize("name", ["28.5-snapshot", "28.5-leader"])
 @pytest.mark.parametrize("failing", ["append", "position", "sync_tree", "exchange"])
 def test_the_store_is_untouched_until_the_exchange(name, failing, tmp_path, monkeypatch):
-    state = real_states.lay_out(name, tmp_path / "swarm")
+    state = lay_out_with_snapshot(name, tmp_path / "swarm")
     before = files(state)
     monkeypatch.setattr(no_election, failing, Mock(side_effect=OSError(errno.ENOSPC, "full")))
     leave_alone(state)
@@ -167,7 +185,7 @@ def test_the_store_is_untouched_until_the_exchange(name, failing, tmp_path, monk
 
 
 def test_no_point_in_time_is_before_the_node_was_a_manager(tmp_path):
-    state = real_states.lay_out("28.5-follower", tmp_path / "swarm")
+    state = lay_out_with_snapshot("28.5-follower", tmp_path / "swarm")
     own = state.contents().position.node_id
     joined = min(event.index for event in history(state.path, keys_of(state)).events if event.id == own)
     leave_alone(state)

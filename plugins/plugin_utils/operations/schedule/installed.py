@@ -15,6 +15,7 @@ import typing as t
 class InstalledSchedule(t.NamedTuple):
     name: str
     crontab: str  #: the user whose crontab has it; empty for a timer
+    program: str  #: its ansible-playbook
     inventory: str
     playbook: str
     arguments: list[str]  #: schedule_arguments
@@ -45,13 +46,14 @@ def installed_schedules(found: str) -> t.Iterator[InstalledSchedule]:
         is_unit = file.endswith(".service")
         try:
             words = shlex.split(text.replace("%%", "%").replace("$$", "$") if is_unit else text.replace("\\%", "%"))
-            inventory, *arguments = words[words.index("-i") + 1 :]
+            program, dummy, inventory, *arguments = words[words.index("-i") - 1 :]
             playbook, *arguments = arguments[2:] if arguments[0] == "-e" else arguments  # a time limit may come first
         except IndexError, ValueError:  # this collection did not write it
             continue
         yield InstalledSchedule(
             name=file.removesuffix(".service") if is_unit else jobs.pop(path, ""),
             crontab="" if is_unit else file,
+            program=program,
             inventory=posixpath.normpath(inventory),
             playbook=playbook,
             arguments=arguments,

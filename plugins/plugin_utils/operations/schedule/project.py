@@ -70,17 +70,29 @@ class VerificationPlan(Plan):
     def of(
         cls, options: ScheduleOptions, installed: t.Iterable[InstalledSchedule], *, by_cron: bool, secondary: str
     ) -> VerificationPlan:
-        """Plan a weekly verification of the `secondary` repository, if there is one: a disaster may leave no other."""
+        """Plan a weekly verification of the `secondary` repository, if there is one: a disaster may leave no other.
+
+        Another schedule replaces it only if that runs the same Ansible, because a former one may no longer start.
+        """
         name = f"{options.name}-verification"
-        others = [schedule.name for schedule in installed if schedule.name != name]
+        others = [schedule for schedule in installed if schedule.name != name]
+        alike = [schedule.name for schedule in others if schedule.program == options.program]
         source = ["-e", json.dumps({"swarm_data_use_copy": secondary})]
         return cls(
-            lines=[f"{others[0]} already verifies the backups"] if others else [],
-            is_wanted=not (others or options.playbook),
+            lines=[f"{alike[0]} already verifies the backups"] if alike else list(map(_other_ansible, others)),
+            is_wanted=not (alike or options.playbook),
             name=name,
             calendar=options.verification_calendar or _SUNDAY["cron" if by_cron else "systemd"],
             arguments=[*map(str, options.arguments), *(source if secondary else ())],
         )
+
+
+def _other_ansible(schedule: InstalledSchedule) -> str:
+    removal = say.options({"schedule_name": schedule.name, "schedule_state": "absent"})
+    return say.warning(
+        t"{schedule.name} verifies with another Ansible, {schedule.program}, which may be too old. "
+        t"To remove it, repeat this command with {removal}"
+    )
 
 
 @dataclasses.dataclass(kw_only=True)

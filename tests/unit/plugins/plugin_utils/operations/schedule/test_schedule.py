@@ -20,7 +20,10 @@ from ansible_collections.quorate.swarm.plugins.module_utils.errors import Refuse
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.planning.plan import Plan
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import ROLES, options_of
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule import planner as module
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.installed import installed_schedules
 from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.invocation import Invocation
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.options import ScheduleOptions
+from ansible_collections.quorate.swarm.plugins.plugin_utils.operations.schedule.project import VerificationPlan
 from ansible_collections.quorate.swarm.tests.unit.hosts import play
 
 RELEASED = Path(__file__).parents[4] / "fixtures/released"
@@ -350,3 +353,14 @@ def test_a_cron_job_is_removed_from_the_crontab_that_has_it(monkeypatch, state, 
     path = f"/var/spool/cron/crontabs/{crontab}"
     installed = f"{path}:#Ansible: nightly\n{path}:flock --close --timeout 1 lock ansible-playbook -i /hosts a.b.c"
     assert planned(phase=module.project, state=state, installed=installed).user == user
+
+
+@pytest.mark.parametrize(("program", "is_trusted"), [("/new/ansible-playbook", True), ("/old/ansible-playbook", False)])
+def test_another_verification_counts_only_if_it_runs_the_same_ansible(program, is_trusted):
+    command = f"flock --close --timeout 3600 /lock {program} -i /inventory quorate.swarm.verify_backup"
+    installed = installed_schedules(f"/etc/systemd/system/weekly.service:ExecStart=/usr/bin/{command}")
+    options = ScheduleOptions(name="nightly", program="/new/ansible-playbook")
+    plan = VerificationPlan.of(options, installed, by_cron=False, secondary="")
+    assert plan.is_wanted is not is_trusted
+    (line,) = plan.lines
+    assert ("weekly already verifies" if is_trusted else "schedule_name=weekly") in line

@@ -87,7 +87,10 @@ class Recipient:
                 "Correct it, and try it with the command apprise. Write the special characters of a password with %"
             )
             raise Refused(attempted, "Apprise does not accept it as the URL of one service", remedy)
-        self._name = f"entry {number} of {NOTIFY_VARIABLE} ({self._apprise[0].service_name})"
+        service = self._apprise[0]
+        if service.overflow_mode == apprise.OverflowMode.UPSTREAM:  # the service would refuse a long message
+            service.overflow_mode = apprise.OverflowMode.SPLIT
+        self._name = f"entry {number} of {NOTIFY_VARIABLE} ({service.service_name})"
 
     def send(self, notification: Notification) -> None:
         """Raises SwarmError unless the service has accepted the message."""

@@ -4,7 +4,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.notification import Notification
+import http.server
+import json
+import threading
+
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.notification import Notification, notify
 
 
 def test_a_long_report_fits_ten_lines_with_its_title_and_sender():
@@ -20,3 +24,25 @@ def test_a_long_line_keeps_its_remedy_and_loses_its_secrets():
     (line,) = Notification.of_failure("backup_data", ["m1"], [failure]).lines
     assert line.startswith("Could not open") and line.endswith("Run this command.")
     assert len(line) < 700 and "hunter2" not in line
+
+
+def test_a_message_above_the_limit_of_a_service_arrives_whole_in_parts():
+    """Mattermost takes 4000 characters (apprise/plugins/mattermost.py)."""
+    received = []
+
+    class Webhook(http.server.BaseHTTPRequestHandler):
+        def do_POST(self):
+            received.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["text"])
+            self.send_response(200)
+            self.end_headers()
+
+    failures = [f"Service s{number} {'will not return ' * 35}remedy{number}" for number in range(8)]
+    with http.server.HTTPServer(("127.0.0.1", 0), Webhook) as server:
+        threading.Thread(target=server.serve_forever).start()
+        url = f"mmost://127.0.0.1:{server.server_port}/token"
+        try:
+            assert notify([url], Notification.of_failure("backup_data", ["m1"], failures)) == []
+        finally:
+            server.shutdown()
+    assert max(map(len, received)) <= 4000
+    assert all(f"remedy{number}" in "".join(received) for number in range(8))

@@ -26,8 +26,8 @@ def require_current_controller() -> None:
     message = (
         "quorate.swarm needs ansible-core 2.22 or newer on Python 3.15 or newer, but this is "
         f"ansible-core {ansible_version} on Python {platform.python_version()}. Install Python 3.15, run "
-        "\"python3.15 -m venv ~/ansible && ~/ansible/bin/pip install 'ansible-core>=2.22' jmespath pyrage\", "
-        "and use ~/ansible/bin/ansible-playbook."
+        "\"python3.15 -m venv ~/ansible && ~/ansible/bin/pip install 'ansible-core>=2.22' apprise jmespath pyrage\", "
+        "and use ~/ansible/bin/ansible-playbook. For a timer, run the playbook schedule again with that program."
     )
     if multiprocessing.parent_process():  # the process of a task must not exit
         raise AnsibleError(message)

@@ -9,6 +9,7 @@ import json
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -42,7 +43,9 @@ def play(tmp_path):
 def test_a_playbook_ends_before_its_play(play, pretence, callback):
     run = play(pretence, "quorate.swarm.health", "--check", ANSIBLE_STDOUT_CALLBACK=callback)
     assert (run.returncode, run.stdout.count(NEEDS)) == (1, 1), run.stdout
-    assert "pip install 'ansible-core>=2.22'" in run.stdout and "PLAY" not in run.stdout
+    manual = (Path(__file__).parents[2] / "docs/start/requirements.md").read_text()
+    (installation,) = (line for line in manual.splitlines() if line.startswith("~/ansible/bin/pip install"))
+    assert installation in run.stdout and "PLAY" not in run.stdout
 
 
 @pytest.mark.parametrize(

@@ -28,7 +28,7 @@ _MAKE_PASSWORD = " && ".join(
         "new=$(openssl rand -hex 24)",
         f"printf $new | ansible-vault encrypt_string --stdin-name {PASSWORD} --output {_VAULT}",
         "echo $new",
-        "echo Now add --ask-vault-pass to each run",  # takes the full stop of the message
+        "echo Now give each run and timer the vault password",  # takes the full stop of the message
     ]
 )
 

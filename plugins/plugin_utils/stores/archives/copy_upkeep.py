@@ -107,8 +107,8 @@ def _update(
     plain = [name for name in names if not name.endswith(ENCRYPTED)]
     if plain and is_encrypted(entry):
         result.to_do.append(
-            f"delete {counted(len(plain), 'unencrypted archive')} in {destination.target} when the newer ones suffice, "
-            f"unless you wait for retention: {abridged(plain)}."
+            f"delete {counted(len(plain), 'unencrypted archive')} in {destination.target} when the newer ones suffice. "
+            f"Retention can keep them for a year: {abridged(plain)}."
         )
     for cluster in sorted({cluster_of_name(name) for name in names}) if has_former else ():
         groups = Directory(directory.path).password_groups(cluster)

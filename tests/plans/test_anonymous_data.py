@@ -6,10 +6,14 @@
 from __future__ import annotations
 
 import pytest
+from cases import RED
 from remedies.changed_answers import changed_answers
-from remedies.node_states import succeeds
+from remedies.node_states import refusal, succeeds
 from remedies.of_anonymous_volumes import OPERATIONS, written_volume
 from remedies.user import User
+
+from ansible_collections.quorate.swarm.plugins.module_utils.encoding import encode
+from ansible_collections.quorate.swarm.plugins.module_utils.results.bring_back import ObjectOutcome, Rival
 
 OPERATION = pytest.mark.parametrize("playbook", OPERATIONS)
 
@@ -47,3 +51,38 @@ def test_rebalance_gets_the_volumes_of_the_nodes_that_answer(tmp_path):
     volumes = given["anonymous_volumes"]
     assert [volume["target"] for volume in volumes[user.world.hosts["m1"]["node"]]] == ["/files"]
     assert (volumes[user.world.hosts["w1"]["node"]], silent in volumes) == ([], False)
+
+
+def reverting(*differences, service="db", rivals=()):
+    """Let the manager find a service that differs from its former version in these fields."""
+
+    def change(call, answer):
+        answer["objects"] = [encode(ObjectOutcome("services", service, exists=True, differences=list(differences)))]
+        answer["in_the_way"] = [encode(Rival(name, ["uses its port"])) for name in rivals]
+
+    return changed_answers("swarm_bring_back", change)
+
+
+REVERT = {"bring_back": "service/db", "bring_back_at": "40", "bring_back_stop": "db", "bring_back_confirmed": True}
+ENVIRONMENT = "TaskTemplate.ContainerSpec.Env"
+
+
+@pytest.mark.parametrize("found", [{}, {"service": "web", "rivals": ["db"]}], ids=["reverted", "in the way"])
+def test_a_revert_that_ends_the_task_is_refused(tmp_path, found):
+    user = User(tmp_path)
+    with written_volume(user, "bring_back"), reverting(ENVIRONMENT, **found):
+        refusal(user, "bring_back", "add db:/files to swarm_disposable_volumes", **REVERT)
+        assert not user.world.swarms[RED].get("brought_back")
+        succeeds(user.run("bring_back", **REVERT, swarm_disposable_volumes="db:/files"))
+
+
+@pytest.mark.parametrize(
+    ("field", "service", "is_named"),
+    [("Labels.team", "db", False), (ENVIRONMENT, "web", False), ("TaskTemplate.ContainerSpec.Mounts", "db", True)],
+    ids=["task stays", "other service", "its mount returns"],
+)
+def test_other_reverts_go_on(tmp_path, field, service, is_named):
+    user = User(tmp_path)
+    with written_volume(user, "bring_back"), reverting(field, service=service):
+        done = succeeds(user.run("bring_back", **REVERT))
+    assert ("of service db at /files will start empty" in done.output) is is_named

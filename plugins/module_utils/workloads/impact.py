@@ -184,6 +184,13 @@ class Impact:
         if refusal is not None:
             raise refusal
 
+    def emptied_volumes(self) -> list[str]:
+        """Name the anonymous volumes that will start empty, as lines of a plan that does not show lines()."""
+        targets = {(effect.service, target) for effect in self.effects for target in effect.anonymous}
+        return [
+            f"the anonymous volume of service {name} at {target} will start empty" for name, target in sorted(targets)
+        ]
+
     def require_takers(self, attempted: str, *, allowed_by: str, move_option: str = "") -> None:
         """Refuse a drain that would stop tasks which no other node can run. Only a role passes `move_option`."""
         names = sorted({effect.service for effect in self.stranded})
@@ -265,6 +272,12 @@ def impact_of(
     stopping = sorted(node_ids) if event.returns else ()
     containers = [(workloads.hostname(node), name) for node in stopping for name in workloads.containers.get(node, ())]
     return Impact(event, tuple(effects), tuple(containers), workloads.policy.allow_empty, tuple(ports))
+
+
+def impact_of_stop(workloads: Workloads, names: t.Container[str]) -> Impact:
+    """Work out what happens when all tasks of the named services end, on whichever node."""
+    service_ids = {service["ID"] for service in workloads.services if service["Spec"]["Name"] in names}
+    return impact_of(workloads, workloads.nodes, Event.DRAIN, service_ids=service_ids)
 
 
 def _closed_ports(

@@ -23,16 +23,26 @@ OPERATIONS = {
     "drain_managers": {},
     "remove_node": {"remove_node_node": "m1", "remove_node_confirmed": True},
     "maintain": {"maintain_engine_version": "newest", "maintain_confirmed": True},
+    "rejoin_manager": {
+        "rejoin_manager_host": "m1",
+        "rejoin_manager_even_if_healthy": True,
+        "rejoin_manager_confirmed": True,
+    },
+    "restore_data": {"restore_data": "service/db", "restore_data_confirmed": True},
     "move_data": {"move_data": "service/db", "move_data_target": "w1", "move_data_confirmed": True},
 }
 
 
 @contextlib.contextmanager
 def written_volume(user: User, playbook: str, *, is_cache: bool = False, labels: Json | None = None) -> Iterator[None]:
-    """Let the service db run on m1, with files in the volume of its image. Only for move_data does its named volume matter."""
+    """Let the service db run on m1, with files in the volume of its image. Only for its own data does its named volume matter."""
     usual_swarm(user)
-    disposable = {} if playbook == "move_data" else {"quorate.swarm.disposable": "db"}
+    disposable = {} if playbook.endswith("_data") else {"quorate.swarm.disposable": "db"}
     add_database(user, "m1", labels={**disposable, **(labels or {})})
+    if playbook == "restore_data":
+        repository = {"repository": f"local:{user.controller}/repository", "password": "secret", "initialize": True}
+        user.inventory["swarm_data_repository"] = repository
+        succeeds(user.run("backup_data"))
 
     def add_volume(call: Call, facts: Json) -> None:
         workloads = facts.get("workloads")

@@ -171,9 +171,9 @@ def differences(wanted: t.Any, found: t.Any, path: str = "") -> t.Iterator[str]:
         yield path
 
 
-def replaces_tasks(wanted: Json, now: Json) -> bool:
-    """Whether an update from one service spec to another replaces its tasks, wherever they run (moby/swarmkit, IsTaskDirty)."""
+def replaces_tasks(fields: t.Iterable[str]) -> bool:
+    """Whether an update of these fields of a service spec replaces its tasks, wherever they run (moby/swarmkit, IsTaskDirty)."""
     return any(
         path.startswith(("TaskTemplate", "EndpointSpec")) and not path.startswith("TaskTemplate.Placement")
-        for path in differences(wanted, now)
+        for path in fields
     )

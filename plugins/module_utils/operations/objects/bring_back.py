@@ -305,7 +305,7 @@ class BringBack:
         wanted = with_ids(change.body, {**recreated, **self.ids})
         change.entry.exists = True
         change.entry.differences = list(differences(wanted, now))
-        change.replaces_tasks = replaces_tasks(wanted, now)
+        change.replaces_tasks = replaces_tasks(change.entry.differences)
         if not change.replaces_tasks:
             # Swarm would replace the tasks even for a field that is empty instead of absent.
             template = {**now["TaskTemplate"], "Placement": template.get("Placement")}

@@ -9,16 +9,19 @@ import dataclasses
 import typing as t
 
 from ....module_utils import say
+from ....module_utils.engine.services.creation import replaces_tasks
 from ....module_utils.engine.services.storage import TEMPLATE, LocalData
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.text import unquoted
 from ....module_utils.parsing.times import is_relative, parse_time
 from ....module_utils.results.bring_back import BringBackResult, NewerData, ObjectOutcome, RestoredLabel, Rival
+from ....module_utils.workloads.impact import impact_of_stop
 from ...framework.planning.lines import detail, to_do
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import Plan, Play
 from ...framework.planning.planner import Planner, Subject
 from ...framework.planning.repetition import repetition
+from ...framework.planning.swarm_workloads import SITE_PREFIX, workloads_of
 from ...stores.points.point.points import is_id
 from ...stores.points.restore.lost_swarm import DataRestored
 from ...stores.points.results import ChosenPoint
@@ -32,6 +35,7 @@ PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 _SURVEYS = ["__swarm_surveyed", "__swarm_in_point"]
 #: The newest recovery point, or the end of an archive's log.
 _LATEST = "latest"
+_MOUNTS = "TaskTemplate.ContainerSpec.Mounts"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -168,7 +172,7 @@ def _unrestored_losses(play: Play, survey: BringBackResult, restored: t.Containe
 
 
 @PLANNER.phase(
-    required=["__swarm_plan", "__swarm_found", "__swarm_point"],
+    required=["__swarm_info", "__swarm_plan", "__swarm_found", "__swarm_point"],
     optional=["__swarm_archive_taken", "__swarm_archive_here", "__swarm_data_checked", *_SURVEYS],
 )
 def ask(play: Play) -> Preview:
@@ -184,7 +188,7 @@ def ask(play: Play) -> Preview:
         lines += [f"{name_of(entry)}: {_origin(entry)}", *recreation.planned_details(entry)]
     lines += map(_label_line, found.labels)
     lines += map(_rival_line, found.in_the_way)
-    lines += recreation.omissions(found)
+    lines += [*_check_anonymous_volumes(play, found), *recreation.omissions(found)]
     intent = _intent(found, decided)
     if not intent:
         return _nothing_to_do(play, found, lines)
@@ -200,6 +204,20 @@ def ask(play: Play) -> Preview:
             offer = _again(play, preview.pinned)
             preview.failures.append(say.text(t"Nothing was changed. To stop {', '.join(unnamed)} and go on, {offer}"))
     return preview
+
+
+def _check_anonymous_volumes(play: Play, found: BringBackResult) -> list[str]:
+    """Name the anonymous volumes of the tasks that will end. Raises Refused if one has files that matter.
+
+    A service that gets its former mounts is not refused: such a volume is what it got in place of its data.
+    """
+    reverted = [entry for entry in found.objects if entry.kind == "services" and replaces_tasks(entry.differences)]
+    ending = {*found.data_users, *(service.name for service in (*reverted, *found.in_the_way))}
+    remounted = {entry.name for entry in reverted if _MOUNTS in entry.differences}
+    swarm = recreation.only_swarm(play, _attempted(play))
+    workloads = workloads_of(play, swarm.view, swarm.infos.values())
+    impact_of_stop(workloads, ending - remounted).require_no_loss(_attempted(play), prefix=SITE_PREFIX)
+    return impact_of_stop(workloads, ending).emptied_volumes()
 
 
 def _data_offer(play: Play, refusal: Outcome[BringBackResult]) -> list[str]:

@@ -13,6 +13,7 @@ from ....module_utils.engine.services.storage import LocalData
 from ....module_utils.errors import Refused
 from ....module_utils.moment import moment_text
 from ....module_utils.results.data_restore import DataRestoreResult, DataServicesResult
+from ....module_utils.workloads.impact import impact_of_stop
 from ....module_utils.workloads.other_runs import require_no_move
 from ....module_utils.workloads.overlaps import Operation
 from ....module_utils.workloads.overrides.restoring_label import restored_point
@@ -20,7 +21,7 @@ from ...framework.planning.lines import Line, detail
 from ...framework.planning.outcome import Outcome
 from ...framework.planning.plan import CHECK_HEALTH, Plan, Play
 from ...framework.planning.planner import Planner, Subject
-from ...framework.planning.swarm_workloads import unfinished_move
+from ...framework.planning.swarm_workloads import SITE_PREFIX, unfinished_move
 from ...stores.points.choice.copy_choice import CopyChoice, optional_copies_of
 from ...stores.points.choice.kept_choice import KeptChoice, kept_points
 from ...stores.points.choice.succession import Succession
@@ -226,6 +227,8 @@ def plan(play: Play) -> RestoreDataPlan:
         cause = "the recovery point has only read-only bind mounts of that name, and none of them is missing"
         paths = sorted({copy.source for copy in optional_copies_of(requested, point)})
         raise Refused(ATTEMPTED, cause, t"To replace them, add {say.options({'restore_data': paths})}")
+    impact = impact_of_stop(swarm.workloads, {by_id[step.id].name for step in steps})
+    impact.require_no_loss(ATTEMPTED, prefix=SITE_PREFIX)
     lines = [] if undo else point_lines(play, chosen, [target.copy for target in targets])
     reminders += [] if undo else changed_services(recorded, (target.copy for target in targets), deployed)
     unfinished = [service for service in stopped.values() if restored_point(service.spec) == identifier]
@@ -249,6 +252,7 @@ def plan(play: Play) -> RestoreDataPlan:
         *reminders,
         *(live.lines if targets else ()),
         *alone.lines,
+        *impact.emptied_volumes(),
     ]
     others = [service.name for service in stopped_services(swarm) if service.name not in stopped]
     lines += [say.warning(f"service {name} stays stopped until its own restore is run again") for name in others]

@@ -12,7 +12,7 @@ from ....module_utils.engine.model import is_job
 from ....module_utils.engine.services.storage import LocalData, local_data
 from ....module_utils.errors import Refused
 from ....module_utils.workloads.data_location import Status
-from ....module_utils.workloads.impact import Event, Impact, impact_of
+from ....module_utils.workloads.impact import impact_of_stop
 from ....module_utils.workloads.move_record import FINISH_MOVE, Move
 from ...framework.planning.options.move_data import MoveDataOptions
 from ...framework.planning.swarm_workloads import SITE_PREFIX, unfinished_move
@@ -57,13 +57,7 @@ class MoveScope:
         self.sources = sorted({*earlier, *request.nodes, *(group.source for group in self.groups)} - {self.target})
         for group in self.groups:
             require_movable(self.layout, group, bind_mounts=options.bind_mounts)
-            self._impact_of_stop(group).require_no_loss(ATTEMPTED, prefix=SITE_PREFIX)
-
-    def _impact_of_stop(self, group: MoveGroup) -> Impact:
-        """Predict the impact of stopping all tasks of a group's services, on whichever node."""
-        workloads = self.layout.swarm.workloads
-        service_ids = {service["ID"] for service in workloads.services if service["Spec"]["Name"] in group.services}
-        return impact_of(workloads, workloads.nodes, Event.DRAIN, service_ids=service_ids)
+            impact_of_stop(swarm.workloads, group.services).require_no_loss(ATTEMPTED, prefix=SITE_PREFIX)
 
     def _require_requested(self, move: Move) -> None:
         request = self._request
@@ -157,9 +151,7 @@ class MoveScope:
 
     def _warnings_of(self, group: MoveGroup) -> t.Iterator[str]:
         layout = self.layout
-        effects = self._impact_of_stop(group).effects
-        for name, target in sorted({(effect.service, target) for effect in effects for target in effect.anonymous}):
-            yield f"the anonymous volume of service {name} at {target} will start empty"
+        yield from impact_of_stop(layout.swarm.workloads, group.services).emptied_volumes()
         for task in (layout.located[slot] for slot in group.slots if slot in layout.located):
             if task.status is Status.LEFT:
                 yield say.text(

@@ -98,6 +98,7 @@ def plan_join(
     if info.state == "inactive":  # it runs no task, listens on no published port, and has no overlay network
         lines += dataclasses.replace(impact.with_idle_nodes(replaces), ports=(), containers=()).lines()
     else:
+        impact.require_no_loss(attempted, prefix=SITE_PREFIX)
         lines += _impact_lines(host, impact)
     lines += [*global_reruns(workloads, replaces), *reruns_after_removal(workloads, replaces)]
     places = [place for place in workloads.places if place.node.id in replaces]
@@ -117,6 +118,7 @@ def plan_restart(play: Play, host: str, view: HostInfo, *, attempted: str) -> tu
     workloads = workloads_of(play, view, infos.values())
     impact = impact_on_unparked(workloads, [infos[host].node_id], Event.RESTART)
     impact.require_data_stays(attempted, prefix=SITE_PREFIX)
+    impact.require_no_loss(attempted, prefix=SITE_PREFIX)
     return _holds(workloads, impact), impact.lines()
 
 

@@ -193,7 +193,9 @@ def _add_copies(found: BackupList, play: Play) -> None:
             continue
         seen.append(answer)
         if outcome.value and not outcome.value.exists:
-            found.unread.append(UnreadPlace(query.label, "the directory does not exist."))
+            found.unread.append(
+                UnreadPlace(query.label, "the directory does not exist. Mount it, or if it is new, make a backup.")
+            )
         else:
             found.add_archives(query.label, outcome, cluster_id)
 

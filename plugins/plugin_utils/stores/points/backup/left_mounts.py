@@ -52,7 +52,7 @@ class LeftMounts:
     @property
     def acceptance(self) -> str:
         """How to end the finding without going back, as the end of a sentence."""
-        sources = ", ".join(sorted({left.former.source for left in self.left}))
+        sources = ", ".join(sorted({str(left.former.data) for left in self.left}))
         return f"remove {sources}, or add it to swarm_disposable_volumes"
 
     @property

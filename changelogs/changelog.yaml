@@ -1765,10 +1765,11 @@ releases:
         - '``drain_managers`` and ``remove_node`` refuse to take a node away from
           a service that is scaled to 0, has its data there, and could start elsewhere.
           Add the printed option, which moves the data first.'
-        - '``drain_managers``, ``maintain``, ``remove_node``, ``move_data``, ``bootstrap``,
-          a cold ``backup`` and ``health_remedy`` refuse to replace a task that has
-          written to an anonymous volume, and ``rebalance`` skips it. Mount a named
-          volume there, or add the printed ``SERVICE:PATH`` to ``swarm_disposable_volumes``.'
+        - '``drain_managers``, ``maintain``, ``remove_node``, ``move_data``, ``restore_data``,
+          ``bring_back``, ``bootstrap``, a rejoin, a cold ``backup`` and ``health_remedy``
+          refuse to replace a task that has written to an anonymous volume, and ``rebalance``
+          skips it. Mount a named volume there, or add the printed ``SERVICE:PATH``
+          to ``swarm_disposable_volumes``.'
         - '``health`` fails for a missing, old or incomplete backup, and checks the
           age of archives if ``swarm_copies`` or ``swarm_data_repository`` is set.
           If you back up less often than daily, raise ``health_data_hours``. The finding
@@ -1851,160 +1852,65 @@ releases:
           that has verified a backup has seen the archive and the unlock key; run
           ``renew_trust``, and change the secrets.
       bugfixes:
-        - All modules - a malformed or oversized label, record, manifest or reply
-          of restic gives an error with its cause instead of a traceback. ``docs/reference/archive_format.md``
-          states the limits.
-        - All modules - on Python 3.13 and later, accept the TLS certificates that
-          Docker's guide to the daemon socket makes.
-        - All modules - refuse a raft record of more than 16 MiB.
-        - All modules - work although ``~/.docker/config.json`` has a malformed login.
-        - All roles - name an unreachable restic destination within two minutes.
-        - All roles - read key files and the escrow also with a byte order mark, in
-          UTF-16, or with added blanks. A damaged escrow is called damaged.
-        - All roles - with a stdout callback such as ``ansible.posix.json``, print
-          plans, progress and verdicts to stderr.
-        - Long errors of tasks, of the engine's journal and of a test restore's engine
-          are quoted whole. They were cut after 500 to 1000 characters, which could
-          drop the cause. Credentials are now also masked in the journal lines and
-          the output of ``dockerd --validate`` that an error quotes.
-        - Messages no longer take a service, a volume or a word in a quoted error
-          for a node or an option of the same name.
-        - The failures of a recovery point print their commands with the current run's
-          inventory, not that of the backup.
+        - An unreachable restic destination is named within two minutes, and an invalid
+          option is reported to the heartbeat.
+        - Errors are quoted whole, with credentials masked. Printed commands use the
+          current inventory, and can be pasted if a name has a blank.
+        - Malformed or oversized labels, records and manifests give an error with
+          its cause. Key files and escrows are also read with a byte order mark or
+          in UTF-16.
+        - Modules accept the TLS certificates of Docker's guide on Python 3.13 and
+          later, and a malformed login in ``~/.docker/config.json``.
         - Updating a service with an old API version no longer removes the settings
           which that version lacks.
-        - With ansible-core 2.22, a destination on another host was written and read
-          on the controller if it followed one on the controller in ``swarm_copies``.
-          Check that each host has its archives, and delete the stray directory on
-          the controller.
-        - backup - the ``chown`` and ``chmod`` commands for an unsafe backup directory
-          can be pasted if its path has a space or another special character.
-        - backup, backup_data, verify_backup - report an invalid option to the heartbeat,
-          like any other failure.
-        - backup_data - the report counted each node's build of an image as another
-          image. It now says ``Saved 1 image in 3 versions``.
-        - backup_data, health - do not fail if a service is removed while the facts
-          are gathered.
-        - bring_back - never start a second writer on a volume or bind mount. The
-          plan names the service that is in the way, and ``bring_back_stop`` stops
-          it. For a standalone container, the refusal has the command that stops it.
-        - bring_back - print one command for everything that is left out of a stack.
-        - drain_managers - move no task to a manager that is drained next.
-        - health - a task that Swarm overlooks after a node label was put back gets
-          a remedy that replaces it.
-        - health - do not announce a leader election while waiting to repeat a port
-          test.
-        - health - report a manager that advertises loopback or a Docker bridge as
-          the error ``address_unusable``, and print the command that moves it. A one-node
-          swarm without further hosts may keep such an address, and no longer gets
-          ``address_not_on_host`` for loopback.
-        - health - report a ready node whose engine hangs or is down as the error
-          ``engine_unresponsive``.
-        - health - report a task whose process has ended unnoticed by the engine as
-          the error ``task_process_gone``.
-        - health - report the dead task of a global service on a paused node.
-        - health - the remedy for blocked gossip names the data path port too.
-        - health - the time to match volumes with their backups no longer grows with
-          the square of their number.
-        - history - the printed command now undoes changes as well as removals, also
-          those of ``stack deploy --prune``.
-        - printed commands can be pasted if a path or a name has a blank.
-        - printed commands that restore data keep the ``swarm_data_use_copy`` of the
-          run.
-        - rebalance - restart no service for a move that standalone containers or
-          a taken host port prevent, and stop after a move that has missed.
-        - report - refuse to run without ``report_directory``.
-        - report - write to ``report_host`` as root, also if the login user is another
-          one.
-        - restore - a rerun starts the services that an interrupted run has stopped.
-        - restore - name any archive that is newer than the recovery point, with the
-          command that brings its later objects back.
-        - restore - print the command that starts a service which had exited and could
-          be a server.
-        - restore - the later of two overlapping runs no longer advises ``restore_replace_state``.
+        - With a stdout callback such as ``ansible.posix.json``, plans, progress and
+          verdicts go to stderr.
+        - With ansible-core 2.22, a destination in ``swarm_copies`` on another host
+          was written on the controller if it followed one there. Check that each
+          host has its archives, and delete the stray directory.
+        - backup_data - refuse new data that cannot fit before anything is paused,
+          and do not fail if a service is removed meanwhile.
+        - bring_back - never start a second writer on a volume or bind mount. ``bring_back_stop``
+          stops the service that is in the way.
+        - drain_managers, rebalance - move no task to a manager that is drained next,
+          and restart no service for a move that cannot succeed.
+        - report - write to ``report_host`` as root, and refuse to run without ``report_directory``.
+        - restore - a rerun starts the services that an interrupted run has stopped,
+          and the plan names any archive that is newer than the recovery point.
         - restore, recover_quorum, repair - a lost manager that the inventory knows
           by its DNS name no longer counts twice.
-        - restore, replay, restore_data - flush loaded images to the disk, and load
-          an image again after a power cut.
-        - restore_data - do not advise to recreate a removed service if a newer one
-          writes to its data.
-        - schedule - a host with neither systemd nor cron is refused with the cause.
-        - schedule - the remedy of a failed trial offers ``schedule_directory``, and
-          no longer replaces ``schedule_arguments``.
-        - schedule - the trial of ``backup_data`` accepts a repository that only the
-          managers have.
-        - swarm_backup_info - fail with ``missing_library`` if the host lacks a library,
-          instead of reporting the archive as not good.
-        - swarm_info - ``await_services`` knows all errors of a missing image, and
-          no longer waits for its timeout.
+        - restore, replay, restore_data - loaded images survive a power cut, and ``service/NAME``
+          finds the volumes of a renamed service.
       major_changes:
         - backup, backup_data, verify_backup - report a failure, and the next success,
           to the Apprise URLs in ``swarm_notify_urls``.
         - backup_data - add the recipes ``mysql`` and ``mongodb``. Commands from the
-          former examples keep working, but the MongoDB dump among them is no copy
-          of one moment, so replace it with the recipe.
+          former examples keep working, but their MongoDB dump is no copy of one moment,
+          so replace it.
         - backup_data - the service settings ``before`` and ``after`` name commands
-          that run in a task around the copy of its data. ``health`` reports ``backup_hook_owed``
-          until the second has succeeded.
-        - schedule - without ``schedule_inventory``, install a nightly backup and
-          a weekly verification for the run's own inventory and user, run both once,
-          and send a test alert.
+          that run in a task around the copy of its data.
+        - bring_back - ``bring_back_at`` returns services or stacks to their state
+          at a time, with their secrets, configs and lost data. ``health`` and ``history``
+          print the command.
+        - schedule - one run installs a nightly backup and a weekly verification,
+          runs both once, and sends a test alert.
       minor_changes:
-        - A new task whose service has a health check is no longer watched for ten
-          seconds after that check has passed.
-        - A restic repository in ``swarm_copies`` or ``swarm_archive_restic`` needs
-          no password of its own. The controller then opens it with ``swarm_backup_password``.
-        - Each module call takes about 15 % less CPU time on a node.
-        - Plain and encrypted archives in one directory share their retention.
-        - The manual is a quarter shorter, and the README of each role begins with
-          an example.
-        - The summary callback prints the name of a finished step as it is, not in
-          the past tense.
         - '``recover_quorum``, ``restore`` and ``repair`` no longer wait 10 to 20
-          seconds for an election after they have forced a new cluster. The first
-          two say at once when the swarm accepts writes again.'
-        - backup - moves earlier archives from ``swarm_backup_former_passwords`` to
-          the current password.
-        - backup - the verdict counts the services whose volumes it has not stored.
+          seconds for an election, if the raft store has a snapshot. ``move_manager``
+          no longer waits a minute for the quorum.'
         - backup, backup_data, verify_backup - report failures to ``swarm_heartbeat_failure_url``,
-          unchanged, if it is set.
-        - backup_data - new data that cannot fit into the repository is refused before
-          anything is paused.
-        - bring_back - with ``bring_back_at``, return services or stacks to their
-          state at a time, a log index or a recovery point. It reverts changes, attaches
-          recreated secrets, configs and networks, puts back node labels, and restores
-          data that is gone.
-        - health - for a sick service, say when it last ran and what has changed since,
-          and print the ``bring_back`` command that returns to that state. It replaces
-          the advice ``docker service rollback``, which could fail.
-        - health - name a kernel without ESP as the cause of ``overlay_unreachable``.
-        - health - report a failed read or query on a host as the warning ``host_unchecked``.
-        - health - report a service that has left its data by a changed or dropped
-          mount (``service_left_data``), and a directory that was deleted under a
-          running task (``mount_deleted``), each with the command that gets the data
-          back.
-        - health - the new error ``reference_missing`` reports a service that refers
-          to a removed secret or config.
-        - move_manager - no longer waits a minute for the renumbered manager to see
-          the quorum.
-        - prepare - list what must be done before the next backup, and move all repositories
-          from ``swarm_backup_former_passwords`` to the current password.
+          if it is set.
+        - backup, prepare - move archives and repositories from ``swarm_backup_former_passwords``
+          to the current password.
+        - health - report hung engines, unusable addresses, dead task processes, removed
+          secrets and configs, and services that have left their data.
         - restore, restore_data - a node with its own access to an object store downloads
           up to twelve small volumes at once.
-        - restore_data - ``service/NAME`` finds the volumes of a service that was
-          renamed after the backup.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap
           of one service.
-        - swarm_history - add the options ``last_good`` and ``undo``.
-        - swarm_info - return ``engine.hung_process`` and ``unanswered``, stop waiting
-          for an engine that hangs, and wait longer for a busy one.
-        - swarm_move, swarm_recover, swarm_repair, swarm_restore - the return value
-          ``staying`` names the tasks that stay with their data.
-        - swarm_recovery_point - add the option ``point``.
-        - swarm_restore - new options ``remove_nodes`` and ``replaced_nodes``, and
-          the return value ``nodes``.
-        - swarm_unlock_key - new options ``raft_key`` and ``former_raft_key``, and
-          the return value ``key_file.raft_key``.
+        - swarm_history, swarm_info, swarm_recovery_point, swarm_restore, swarm_unlock_key
+          - new options and return values, marked as added in 2.0.0. The recovery
+          modules return ``staying``.
       release_summary: Backups protect by default, and a run that leaves a service
         unprotected fails. The controller needs Python 3.15, and the deprecated names
         are gone. Read the porting guide before you upgrade.
@@ -2012,10 +1918,6 @@ releases:
         - The 37 deprecated filters. The error of each names its replacement.
         - The modules ``swarm_restic_archive``, ``swarm_restic_fetch`` and ``swarm_unlock_key_escrow``.
           Use ``swarm_archive_copy``, ``swarm_archive_fetch`` and ``swarm_escrow``.
-        - backup_data - the notice that ``backup_data_give_up`` does not remove kept
-          copies. ``remove_points`` removes them.
-        - schedule - the trial no longer passes if the scheduled user has release
-          1.0.0 of the collection.
         - swarm_rebalance - the option ``all``. Give ``*`` in ``services``.
         - swarm_restore - the options ``lend_address``, ``interface`` and ``prefix``,
           and the return value ``lent``. Use ``move_address``.

@@ -31,6 +31,7 @@ from checks.linters import (
     ruff,
     ruff_format,
     sanity,
+    utility_imports,
     workflows,
     yamllint,
 )
@@ -80,7 +81,13 @@ LANES: tuple[Steps, ...] = (
     {"scenarios": scenarios, **RECOVERY},
     {**LINT, **UNITS},
     {**SIMULATIONS, **SLOW_SIMULATIONS, **THOROUGH},
-    {"sanity": sanity, "node-units": node_units, **DISTRIBUTION, "tooling": tooling},
+    {
+        "sanity": sanity,
+        "node-units": node_units,
+        **DISTRIBUTION,
+        "tooling": tooling,
+        "utility-imports": utility_imports,
+    },
 )
 #: It needs the results of two lanes, and follows every run that has all RECORDED_STEPS.
 AFTERWARDS: Steps = {"coverage": coverage} if IS_MEASURED else {}
@@ -93,7 +100,7 @@ GROUPS = {
     "distribution": list(DISTRIBUTION),
     "recovery": list(RECOVERY),
     "slow": SLOW,
-    "thorough": list(THOROUGH),
+    "thorough": [*THOROUGH, "utility-imports"],
 }
 
 

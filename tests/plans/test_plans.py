@@ -249,11 +249,11 @@ def attempt(trial: str, *troubles: Trouble) -> tuple[int, int]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("trial", TRIALS)
-def test_a_trouble_at_each_step_is_survived(trial: str) -> None:
-    """The kinds and the hosts take turns."""
+def test_a_trouble_at_every_fourth_step_is_survived(trial: str) -> None:
+    """The kinds and the hosts take turns. The next test has all steps."""
     steps, dummy = attempt(trial)
     assert steps
-    for step in range(1, steps + 1):
+    for step in range(steps, 0, -4):
         attempt(trial, Trouble(step, TROUBLES[step % 3], host=step // 3))
 
 

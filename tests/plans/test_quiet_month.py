@@ -94,7 +94,7 @@ class Month(History):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.thorough) for seed in (1, 2))])
 def test_only_the_cache_needs_a_setting(tmp_path, seed):
     month = Month(tmp_path, seed)
     late = "wiki"

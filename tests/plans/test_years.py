@@ -84,6 +84,7 @@ def test_troubled_sites_keep_sound_copies_and_printed_dates(tmp_path, seeds, day
     assert not TROUBLES - seen.keys()
 
 
+@pytest.mark.thorough
 @pytest.mark.parametrize("seed", [22, 24])
 def test_a_long_crash_during_which_the_owner_removes_a_kept_copy(tmp_path, seed):
     with quick_backups(TroubledSite(seed, pace=3), tmp_path, TwoRepositories) as backups:

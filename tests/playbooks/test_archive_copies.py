@@ -16,7 +16,7 @@ from simulated_site import Site
 
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 
 def test_each_archive_is_copied_and_a_place_that_is_down_keeps_no_other_from_its_copy(site: Site) -> None:

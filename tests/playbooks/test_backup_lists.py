@@ -12,7 +12,7 @@ import pytest
 from cases import BLUE, KEY, RED, list_backups, restore_files
 from simulated_site import Site
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 
 @pytest.mark.parametrize(("down", "reader"), [(["m1"], "m2"), (["m1", "m2", "m3"], "the controller")])

@@ -12,7 +12,7 @@ import pytest
 from cases import BLUE, KEY, RED
 from simulated_site import Site
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 
 def set_variables(site: Site, path: str, **variables: Any) -> None:

@@ -14,7 +14,7 @@ import yaml
 from cases import RED, schedule, snapshots, swarm_with_data, two_swarms
 from simulated_site import Site
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 EXAMPLES = Path(__file__).parent.parent.parent / "docs" / "examples"
 

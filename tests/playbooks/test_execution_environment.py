@@ -10,7 +10,7 @@ import json
 import pytest
 from cases import CASES, KEY, RED, all_up
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 REFUSAL = "whose disk is deleted when it ends"
 

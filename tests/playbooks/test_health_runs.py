@@ -10,7 +10,7 @@ from cases import KEY, RED, all_up, members
 from own_plays import write_play
 from simulated_site import Site
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 
 @pytest.mark.parametrize(("remedy", "managers"), [("restart", 5), ("replace", 4)])

@@ -10,7 +10,7 @@ import shutil
 import pytest
 from cases import BLUE, RED, two_swarms
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 OURS, THEIRS = f"swarm_{RED}_m1_20200101T000000Z.tar.gz", f"swarm_{BLUE}_b1_20200102T000000Z.tar.gz"
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 #: Runs the command on this machine, as a host whose name is in the environment.
 SSH = """#!/bin/sh

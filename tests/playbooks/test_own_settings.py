@@ -12,7 +12,7 @@ import pytest
 from cases import CASES, RED
 from own_plays import effect_of, role_task, write_play, write_role
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 thorough = pytest.mark.thorough
 

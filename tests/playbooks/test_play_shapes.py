@@ -17,7 +17,7 @@ from cases import CASES
 from own_plays import ROOT, Checkpoint, effect_of, role_task, write_play, write_role
 from simulated_site import Site
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 #: The role whose cases run in CI.
 SAMPLE = "recover_quorum"

@@ -58,7 +58,7 @@ def refusal(site, *arguments, **options):
     return run.output
 
 
-@slow
+@pytest.mark.thorough
 @pytest.mark.parametrize(("role", "name", "replacement"), REMOVED, ids=[name for role, name, replacement in REMOVED])
 def test_each_is_refused_with_its_replacement(swarm, role, name, replacement):
     playbook = "unlock" if role == "unlock_key_escrow" else role

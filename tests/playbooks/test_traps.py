@@ -19,13 +19,13 @@ TRAPS = {
     + 10000 * "x",
 }
 
-#: These write archives, manifests, reports and plans. "make thorough" gives the rubbish to the other playbooks.
+#: These write archives, manifests, reports and plans. "make thorough" tries the other playbooks.
 WRITERS = ("backup", "backup_data", "health", "report", "restore")
 
 each_trap_and_playbook = pytest.mark.parametrize(
     ("playbook", "trap"),
     [
-        pytest.param(playbook, trap, marks=[] if trap == "template" or playbook in WRITERS else pytest.mark.thorough)
+        pytest.param(playbook, trap, marks=[] if playbook in WRITERS else pytest.mark.thorough)
         for playbook in CASES
         for trap in TRAPS
     ],

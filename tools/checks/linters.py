@@ -18,6 +18,8 @@ from checks.running import BUILD, HOME, VENV_BIN, Outcome, StepFailed, run
 
 ANSIBLE_TEST = VENV_BIN.parent / f"lib/python{PYTHON}/site-packages/ansible_test"
 NODE_CODE = ("plugins/modules/", "plugins/module_utils/")
+UTILITIES = ("plugins/module_utils/", "plugins/plugin_utils/")
+NO_NODE_PYTHON = Outcome(skipped=1, skip_reasons={f"Python {NODE_PYTHON} is not installed": 1})
 MANUAL = ("docs/**/*.md", "roles/*/README.md")
 MANUAL_WORDS = 62_000
 #: What pip and ansible-test say while they install the tools of a test; it would bury the findings.
@@ -102,21 +104,40 @@ def documentation() -> Outcome:
 
 
 def sanity() -> Outcome:
-    """ansible-test sanity: the rules for collections, on the Python of the controller and on the oldest of a node."""
-    provide_pip_bootstrap()
+    """ansible-test sanity: the rules for collections, on the Python of the controller and on the oldest of a node.
+
+    The test "import" loads each plugin with all that it uses, but not each utility by itself.
+    """
     # ansible-core 2.22 has pylint with a package from GitHub.
     needed = ANSIBLE_TEST.glob("_data/requirements/sanity.*.txt")
     skip = [f"--skip-test={path.name.split('.')[1]}" for path in needed if "@ https:" in path.read_text()]
-    command = ("ansible-test", "sanity", "--color", "no")
+    plugins_only = [f"--exclude={path}" for path in UTILITIES]
+    _ansible_test_sanity(PYTHON, *skip, "--skip-test=import")
+    _ansible_test_sanity(PYTHON, "--test=import", *plugins_only)
+    if not shutil.which(f"python{NODE_PYTHON}", path=search_path()):
+        return NO_NODE_PYTHON
+    _ansible_test_sanity(NODE_PYTHON, "--test=compile", *NODE_CODE)
+    _ansible_test_sanity(NODE_PYTHON, "--test=import", "plugins/modules/")
+    return Outcome()
+
+
+def utility_imports() -> Outcome:
+    """The sanity test "import" for each utility by itself. It compiles all that a file uses anew, so it is slow."""
+    _ansible_test_sanity(PYTHON, "--test=import", *UTILITIES)
+    if not shutil.which(f"python{NODE_PYTHON}", path=search_path()):
+        return NO_NODE_PYTHON
+    _ansible_test_sanity(NODE_PYTHON, "--test=import", "plugins/module_utils/")
+    return Outcome()
+
+
+def _ansible_test_sanity(python: str, *arguments: str) -> None:
+    """Run ansible-test sanity. Raises StepFailed with its findings."""
+    provide_pip_bootstrap()
     try:
-        run(*command, *skip, f"--python={PYTHON}", cwd=COPY)
-        if not shutil.which(f"python{NODE_PYTHON}", path=search_path()):
-            return Outcome(skipped=1, skip_reasons={f"Python {NODE_PYTHON} is not installed": 1})
-        run(*command, "--test=compile", "--test=import", f"--python={NODE_PYTHON}", *NODE_CODE, cwd=COPY)
+        run("ansible-test", "sanity", "--color=no", f"--python={python}", *arguments, cwd=COPY)
     except StepFailed as failed:
         lines = str(failed).splitlines(keepends=True)
         raise StepFailed("".join(line for line in lines if not INSTALLATION.match(line))) from failed
-    return Outcome()
 
 
 def provide_pip_bootstrap() -> None:

@@ -127,11 +127,12 @@ def with_table(path: Path, rows: str) -> str:
 
 
 def options_file(role: str) -> Path | None:
-    """Return where the class with the options of a role belongs, or None if the role has no planner."""
+    """Return where the class with the options of a role belongs, or None if no planner reads them."""
     if role in SHARED_OPTIONS:
         return ROOT / f"plugins/plugin_utils/framework/planning/options/{role}.py"
     folder = ROOT / "plugins/plugin_utils/operations" / role
-    return folder / "options.py" if (folder / "planner.py").exists() else None
+    is_read = any("from .options import" in path.read_text() for path in folder.glob("*.py"))
+    return folder / "options.py" if is_read else None
 
 
 def main() -> int:

@@ -24,7 +24,7 @@ def options_source(role: str, options: dict[str, dict[str, Any]]) -> str:
     imports = "import dataclasses\n" + ("import typing as t\n" if "t.Any" in fields or "t.Literal" in fields else "")
     return (
         f'{LICENCE}"""Written from roles/{role}/meta/argument_specs.yml by make generate."""\n\n'
-        f"from __future__ import annotations\n\n{imports}\n\n"
+        f"{imports}\n\n"
         f"@dataclasses.dataclass(frozen=True)\nclass {role.title().replace('_', '')}Options:\n{fields}"
     )
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run a module that transfers data, with the access to the repository that its options call for."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Name an archive in messages by the path that the user knows, instead of that of its temporary copy."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.message import masked

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Move archives between the controller and the host of a task, from an action plugin."""
 
-from __future__ import annotations
-
 import dataclasses
 import hashlib
 import os

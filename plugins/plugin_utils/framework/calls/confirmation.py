@@ -7,8 +7,6 @@ A plan with an intent ends such a run, and tells the operator what would be done
 depend on that: it covers every task of the role and of the roles that it includes, before and after the plan.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Detect a frozen host before running a module without a time limit, in roles that do not start with swarm_info."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .module_action import ModuleAction

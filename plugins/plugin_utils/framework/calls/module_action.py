@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The action that runs this collection's modules, with the shared settings and the keys of the escrow."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import functools

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Send modules so that a killed run leaves none of their options on a host. The options include keys and passwords."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Get the restic binary that prepare installs on a node. Only the controller downloads."""
 
-from __future__ import annotations
-
 import bz2
 import hashlib
 import http.client

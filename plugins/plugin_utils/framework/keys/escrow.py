@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The escrow of unlock keys: an Ansible Vault file, or another store behind a user's program."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import fcntl

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Validate and merge the escrow entries that tasks pass as dictionaries. No error repeats a key."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run a module with the escrowed unlock keys of its swarm, and escrow a key that it returns. No key enters a variable."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The progress of each swarm's unlock key rotation, derived from the managers' results. Keys appear as fingerprints."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -5,8 +5,6 @@
 written, and never by two runs at once.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The options with which a printed Ansible command reaches the hosts of this run when it is pasted."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import os

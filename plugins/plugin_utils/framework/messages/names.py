@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The nodes and swarms that a run has seen, which decide how briefly the screen can name each."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

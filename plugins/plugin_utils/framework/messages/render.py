@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Renders the typed values of a message with what the run knows."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

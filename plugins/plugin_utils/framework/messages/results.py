@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Renders the messages in the result of an action."""
 
-from __future__ import annotations
-
 import functools
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The command that confirms a plan: that of the running playbook, with one more variable."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Prints the lines of action plugins where they do not disturb Ansible's stdout callback."""
 
-from __future__ import annotations
-
 import functools
 import typing as t
 

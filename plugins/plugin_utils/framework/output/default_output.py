@@ -7,8 +7,6 @@ A playbook of the collection ends with the task swarm_verdict. Until then, the v
 because each task runs in a process of its own, and a task that fails can set no fact.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the task of a plan hands to the summary callback, instead of printing its lines itself."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import threading

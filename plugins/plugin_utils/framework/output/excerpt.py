@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Shorten an error for quoting it elsewhere."""
 
-from __future__ import annotations
-
 from ....module_utils.parsing.destinations import without_credentials
 from ..keys.escrow import without_keys
 from .plan_display import printable

@@ -8,8 +8,6 @@ Uptime Kuma reads both from the query, and before version 2 accepts only GET.
 Any other monitor needs a failure URL, to which nothing is added.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import http.client

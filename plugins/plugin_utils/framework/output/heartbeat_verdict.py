@@ -7,8 +7,6 @@ A rescue section would be given the error, but it would have to raise that again
 and what the calling play sees.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.listing import abridged

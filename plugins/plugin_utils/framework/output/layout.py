@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Aligns tables, and breaks lines between clauses. A command, a literal value or a quoted error is never broken."""
 
-from __future__ import annotations
-
 import re
 import typing as t
 

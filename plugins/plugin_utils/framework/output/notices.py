@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Prints a notice that several hosts or services share as one line."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tell people of a failed run, and of the next success, through Apprise. The URLs are secrets, so no error quotes them."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import hashlib

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turns a plan into the lines that the operator reads and the result of its task."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 

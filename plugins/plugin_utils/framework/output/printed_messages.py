@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Remembers the messages that a run has printed, so that an error appears once."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.message import reason_of, walk

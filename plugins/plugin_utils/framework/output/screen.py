@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lays out the text of the summary callback: one name for each node, tables, and lines of limited width."""
 
-from __future__ import annotations
-
 import enum
 import itertools
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides which lines the summary callback prints. Knows neither Ansible's objects nor the terminal."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import re

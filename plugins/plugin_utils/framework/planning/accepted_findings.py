@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The findings that a site has accepted, everywhere or for one service or node. Pure."""
 
-from __future__ import annotations
-
 import collections
 import fnmatch
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tell the hosts of a vanished swarm from spare and reinstalled managers. All of them are in no swarm."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Complete a value that a person has written by hand, so that decode() accepts it although fields are missing."""
 
-from __future__ import annotations
-
 import dataclasses
 import types
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse JSON into the typed values that module_utils/encoding.py writes."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import functools

@@ -7,8 +7,6 @@ A role lists them in the fact __swarm_delegates. Where the hosts of the play reg
 registers __swarm_NAME_delegated. Planners see both alike.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.encoding import Json

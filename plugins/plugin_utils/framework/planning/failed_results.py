@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the results that some modules return together with an error."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .decoding import BadResult

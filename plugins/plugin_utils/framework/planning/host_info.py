@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What swarm_info reported on one host."""
 
-from __future__ import annotations
-
 import functools
 import re
 import typing as t

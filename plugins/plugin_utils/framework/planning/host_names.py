@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Match the host names that users type against the names that the inventory and the swarm use. Pure."""
 
-from __future__ import annotations
-
 import re
 import typing as t
 

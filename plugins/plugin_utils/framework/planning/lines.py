@@ -6,8 +6,6 @@
 Results and statistics get the full line, which can be understood and searched on its own.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

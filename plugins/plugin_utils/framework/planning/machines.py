@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe a host for module_utils/workloads/node_map.py, which decides which nodes it replaces."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.workloads.node_map import Machine

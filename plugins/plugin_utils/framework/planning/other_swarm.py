@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Explain that a host is in another swarm than it should be, as after a reinstallation with docker swarm init."""
 
-from __future__ import annotations
-
 from .host_info import HostInfo
 
 

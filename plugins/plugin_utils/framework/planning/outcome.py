@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The registered result of a task on one host: how the task ended, and the module's typed result."""
 
-from __future__ import annotations
-
 import functools
 import typing as t
 

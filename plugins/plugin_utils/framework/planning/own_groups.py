@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Say how a run is confined to one of the swarms that share the inventory's groups of managers and workers."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The input (Play) and output (Plan) of a planner. Each folder of operations/ has one."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import typing as t

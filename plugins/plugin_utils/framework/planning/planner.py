@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How an operation declares its planning phases, and the registered results that each of them reads."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import typing as t

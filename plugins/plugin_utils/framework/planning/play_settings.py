@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Gives a planning phase the settings of its hosts."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

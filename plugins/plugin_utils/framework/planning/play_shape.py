@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which hosts of a user's play run a role, and the keywords with which a role cannot work."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import typing as t

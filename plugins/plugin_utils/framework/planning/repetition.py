@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Builds the command that repeats a run with other variables."""
 
-from __future__ import annotations
-
 import shlex
 import typing as t
 

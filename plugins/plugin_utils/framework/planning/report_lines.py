@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report lines that several operations share."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

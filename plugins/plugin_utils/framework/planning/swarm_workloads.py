@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Assemble the workloads of a swarm from its hosts' results of swarm_info with gather=workloads."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.engine.services.storage import Policy

@@ -6,8 +6,6 @@
 Hosts are matched to nodes by node ID and to swarms by cluster ID. Only a host that reports no ID is matched by alias.
 """
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

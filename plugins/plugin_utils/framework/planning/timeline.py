@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Account for the time of a run, from the times at which its plans were made."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -7,8 +7,6 @@ Underscore members that Ansible offers to its plugins, such as _task and _execut
 Modules cannot import controller code, so their uses are in module_utils/ansible_internals.py.
 """
 
-from __future__ import annotations
-
 import contextlib
 import signal
 import subprocess

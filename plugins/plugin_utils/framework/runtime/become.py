@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Privilege escalation on the controller."""
 
-from __future__ import annotations
-
 import typing as t
 
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Recognise a run whose files on the controller are deleted when it ends."""
 
-from __future__ import annotations
-
 import os
 import typing as t
 

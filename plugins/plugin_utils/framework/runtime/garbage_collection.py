@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Pause Python's garbage collector to save time in the worker process that Ansible forks for a task."""
 
-from __future__ import annotations
-
 import contextlib
 import gc
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Gives Ansible's own pattern matching the hosts and groups that a plugin knows."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.inventory.manager import InventoryManager

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Resolve the host names of the inventory on the controller."""
 
-from __future__ import annotations
-
 import socket
 
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Offer a function of this collection to templates, as a filter or a test."""
 
-from __future__ import annotations
-
 import importlib
 import typing as t
 

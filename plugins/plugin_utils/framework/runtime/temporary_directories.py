@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Temporary directories on the controller for archives in transit."""
 
-from __future__ import annotations
-
 import contextlib
 import glob
 import os

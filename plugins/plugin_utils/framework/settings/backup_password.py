@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read swarm_backup_password and its predecessors. Only the controller may have them."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.module_utils.secrets import register_secret

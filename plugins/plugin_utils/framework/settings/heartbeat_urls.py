@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds out whether a run sends a heartbeat or notifications, and to which URLs."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -7,8 +7,6 @@ Ansible ranks a role's own defaults above those of a role that wraps it. Our rol
 them, any unrelated role of the play that has a backup_keep would decide which archives are deleted.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads the settings of every host of a play, although the task that plans for them runs on the first one only."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import typing as t

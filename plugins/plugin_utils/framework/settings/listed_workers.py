@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keep what only managers may have from the hosts that the inventory lists as workers."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.errors import AnsibleError

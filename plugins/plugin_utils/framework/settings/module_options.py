@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Completes the options of a module from the shared settings, and names the variable that sets each."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.module_utils.secrets import register_secret

@@ -7,8 +7,6 @@ Names are compared word by word. A similarity ratio would take backup_user or re
 for ours because of the common prefix.
 """
 
-from __future__ import annotations
-
 import re
 
 #: Words that people write for one of ours.

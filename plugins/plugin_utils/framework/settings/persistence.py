@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Keep backups and keys out of the controller's directories that are deleted with a job or by an upgrade."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Chooses the hosts of a playbook, and explains why there are none."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import re

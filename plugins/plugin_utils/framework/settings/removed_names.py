@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Refuse the variables that release 2.0 has removed, which Ansible would ignore. After a change, run make generate."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ansible.errors import AnsibleError

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads the variables that the user set. Action and lookup plugins get them from here only."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import functools

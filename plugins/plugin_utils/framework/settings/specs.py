@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The documented variables: those of each role, and those that all operations share."""
 
-from __future__ import annotations
-
 import functools
 import typing as t
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reports misspelt variables, which Ansible would ignore: an error for extra variables, a warning for others."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import typing as t

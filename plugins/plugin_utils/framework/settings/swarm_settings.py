@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Derives the settings of a swarm from those of its hosts, and finds where they disagree. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

@@ -6,8 +6,6 @@
 Ansible reads these directories beside the inventory and beside the file with the play, which may be in this collection.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import typing as t

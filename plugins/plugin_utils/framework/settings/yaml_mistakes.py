@@ -6,8 +6,6 @@
 They are only warnings, and the values stay as they are: a repository may have been created with them.
 """
 
-from __future__ import annotations
-
 import datetime
 import typing as t
 

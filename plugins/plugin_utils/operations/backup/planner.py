@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the backup of one manager of every swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import typing as t

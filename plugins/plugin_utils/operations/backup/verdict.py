@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Word the verdict with which a backup of the swarm state ends."""
 
-from __future__ import annotations
-
 import posixpath
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe the copies of a recovery point: those that a run would make, and those that it has made. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

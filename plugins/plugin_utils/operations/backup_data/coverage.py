@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Record in a ledger which data is still mounted, and which is no longer backed up. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ...stores.points.backup.ledger import LedgerComparison

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Warn of services that seem to keep their data outside the backup. These are guesses, and fail nothing. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which images are saved, and from which node. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the mounts that have no copy, but whose directories or links a restore recreates. Pure."""
 
-from __future__ import annotations
-
 import posixpath
 
 from ....module_utils.data.files.routes import Waypoint, links_of

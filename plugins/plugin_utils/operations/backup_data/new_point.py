@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Assemble the manifest of a recovery point from what was selected and what the hosts report. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import posixpath

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turn a new recovery point into the options of swarm_data_backup for each node. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Add the copies of small read-only bind mounts to a new point. No task has a claim on them, and none is suspect. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

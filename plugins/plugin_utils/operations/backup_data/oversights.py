@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Warn of what a user has probably overlooked when selecting data. These are guesses, and change no backup. Pure."""
 
-from __future__ import annotations
-
 import json
 import typing as t
 

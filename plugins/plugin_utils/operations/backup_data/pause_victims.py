@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Name the tasks that failed while a backup had paused containers, as a client does whose health check needs them. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the backup of every swarm's data and raft archive, as one recovery point for each swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

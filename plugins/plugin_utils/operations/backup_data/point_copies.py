@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report what a backup has copied to swarm_data_copies. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether a registry in the swarm keeps its images where a restore finds them again. Pure."""
 
-from __future__ import annotations
-
 import posixpath
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tell the user what a restore needs. A recovery point records these reminders, so that the next run prints only new ones."""
 
-from __future__ import annotations
-
 import dataclasses
 import hashlib
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report the recovery point of each swarm, and everything selected that it lacks."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report the read-only bind mounts that a backup has added, and what a restore cannot bring back. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Derive the data and host paths that a swarm's services need, whether or not the backup stores them. Pure."""
 
-from __future__ import annotations
-
 import collections
 import json
 import re

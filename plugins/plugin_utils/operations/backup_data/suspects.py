@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the suspect copies of a new recovery point, and word the warnings. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

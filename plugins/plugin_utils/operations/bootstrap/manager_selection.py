@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the managers of a new or growing swarm, and their addresses."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the creation of a swarm from the hosts of an inventory, or the joins of its missing hosts."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which data a return to a point in time takes from a recovery point. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

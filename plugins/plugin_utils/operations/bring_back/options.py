@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Written from roles/bring_back/meta/argument_specs.yml by make generate."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the return of services, networks, secrets and configs that were removed from a swarm, or changed."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan to send the tasks of the services in bring_nodes_back_send_back to the nodes with their data."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which nodes join first, and when parked services start, so that no database waits for unrelated nodes."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.engine.services.storage import bind_paths

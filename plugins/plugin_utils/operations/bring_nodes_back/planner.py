@@ -6,8 +6,6 @@
 `restore` and `recover_quorum` end with them as well.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the copies of an existing archive to the destinations in swarm_copies, for example after one was down."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 

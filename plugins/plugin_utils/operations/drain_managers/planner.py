@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the drain of each swarm's managers, so that they run no tasks."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

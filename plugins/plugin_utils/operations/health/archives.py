@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the hosts' listings of archives, and select a swarm's valid, newest or future-dated archives."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.moment import is_past

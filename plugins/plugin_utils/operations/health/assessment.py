@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run all checks on one swarm, and collect what reports and metrics need."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

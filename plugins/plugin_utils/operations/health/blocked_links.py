@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which failed port probes show a blocked port, and not a node that is down, restarting or behind NAT."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils.address import host_of

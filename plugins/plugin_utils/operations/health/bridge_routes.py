@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Explain a dead link by a Docker bridge whose subnet covers the address of another node."""
 
-from __future__ import annotations
-
 import ipaddress
 import typing as t
 

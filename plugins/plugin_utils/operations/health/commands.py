@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The playbook commands that several findings print. None is confirmed, so the user first sees a plan."""
 
-from __future__ import annotations
-
 from ....module_utils import say
 from ....module_utils.engine.model import Node
 from ...swarm.applications.data_advice import services_with_data_on

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The input of the health checks for one swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

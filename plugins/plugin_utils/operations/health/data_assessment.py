@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Add the state of a swarm's data backups to the result of its health check. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

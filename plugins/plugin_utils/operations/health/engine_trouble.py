@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Explain an engine that has failed or would fail: Docker's message, the damage on disk, and the command that helps."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The Prometheus metrics of a health check."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.moment import moment

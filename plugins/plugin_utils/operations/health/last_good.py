@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Add to the finding of a sick service when it last ran, what has changed since, and the command that undoes that. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -6,8 +6,6 @@
 All managers are queried, because a partitioned leader reports a healthy swarm for some seconds.
 """
 
-from __future__ import annotations
-
 import collections
 import contextlib
 import dataclasses

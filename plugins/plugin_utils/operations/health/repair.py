@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which managers health_remedy restarts, reboots or replaces."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Revise the findings that were made before the recovery points were read. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The verdict at the end of health and report."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

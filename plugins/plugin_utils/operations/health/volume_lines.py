@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The last backup and verification of each volume, as lines of the health report."""
 
-from __future__ import annotations
-
 from ....module_utils import say
 from ....module_utils.listing import counted
 from ...framework.planning.lines import condensed

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Match the volumes and bind mounts of a swarm with their last backups and verifications. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

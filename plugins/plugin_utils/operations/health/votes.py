@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Determine which members of the quorum really vote. The hosts' own answers show more than the node list."""
 
-from __future__ import annotations
-
 import collections
 
 from ....module_utils.engine import quorum

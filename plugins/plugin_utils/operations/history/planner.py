@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """List what was created, changed and removed in each swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """List the archives and the recovery points of every place that can be read, or look for one archive there."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check a swarm before its maintenance. Each problem is a message, which is empty if the check passes."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

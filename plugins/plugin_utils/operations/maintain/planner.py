@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report rolling maintenance. The other files of this folder have the parts."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

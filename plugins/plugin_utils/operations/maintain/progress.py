@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read from the registered results how far a maintenance run has got."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Group the workers that may be maintained at the same time."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.engine.model import Node

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which nodes of one swarm are maintained, and in which order."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ....module_utils import say

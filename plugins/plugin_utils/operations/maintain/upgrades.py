@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which packages a host must install to get the requested engine version."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

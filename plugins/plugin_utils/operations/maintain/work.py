@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe the work that the options request, and decide whether a host still needs it."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Determine the progress of one move from the results of its steps, and decide how it ends. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

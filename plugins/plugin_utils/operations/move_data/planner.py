@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the moves of services to other nodes with their data, one group after another."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

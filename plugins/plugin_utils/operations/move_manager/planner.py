@@ -7,8 +7,6 @@ A Raft member keeps its address until it leaves (docs/development/swarm_behaviou
 manager: the phases of roles/swarm/tasks/move.yml. The only manager of a swarm has its store rewritten instead (single_manager_move.py).
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

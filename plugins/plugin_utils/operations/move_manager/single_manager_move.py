@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the move of a swarm's only manager, whose raft store swarm_move rewrites."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the installation of what the collection needs on each host."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan the recovery of a lost quorum: by restarting managers, or else by forcing a new cluster on the most advanced survivor."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

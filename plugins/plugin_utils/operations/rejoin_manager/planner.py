@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the rejoin of a broken manager with fresh state, while the other managers keep the quorum."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

@@ -6,8 +6,6 @@
 An archive is deleted only after a manager has read back its own copy with the same SHA-256.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 

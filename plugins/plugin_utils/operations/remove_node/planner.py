@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the removal of a running or lost node from its swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

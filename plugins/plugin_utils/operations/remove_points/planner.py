@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """List the recovery points, or plan and report the removal of the points that the operator names."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

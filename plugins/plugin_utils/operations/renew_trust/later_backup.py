@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check in advance that the backup at the end of the run is possible."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -7,8 +7,6 @@ The root CA is rotated last, so its issue date shows whether a run finished. The
 and leaves a recently renewed swarm alone.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and verify the replacement of the raft keys, from the results of swarm_unlock_key. Keys appear as fingerprints."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe the damage, the chosen repair and its alternatives to the operator."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

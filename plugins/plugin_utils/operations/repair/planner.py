@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the repair of damaged nodes, from their own disks or from each other."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

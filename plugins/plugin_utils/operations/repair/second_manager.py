@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan the second manager that a rescue needs, and find those that an interrupted rescue has left."""
 
-from __future__ import annotations
-
 from ....module_utils.errors import Refused
 from ...framework.planning.host_info import HostInfos
 from ...framework.planning.plan import Play

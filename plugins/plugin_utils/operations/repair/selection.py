@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Select the swarm to repair, and the manager through which its nodes come back."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the recreation of an archived swarm's services, networks, secrets and configs in another swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 import itertools
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lay out the result of the role health as a status page with one card per swarm."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

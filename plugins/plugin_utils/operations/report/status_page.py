@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The elements of the report page, which the templates of the role report render. class_ is a CSS class."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which nodes of an archive the restored swarm admits. One may have been expelled since the backup. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether an archive may be applied, from the dry run of swarm_restore and the state of the other hosts."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare the hosts, and a swarm that already runs, with the archive."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare the engines of the hosts of a restore with those of the nodes that they replace. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

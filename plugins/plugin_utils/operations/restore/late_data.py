@@ -6,8 +6,6 @@
 Only data that no task can use before its service is released may wait. roles/restore/README.md has the rules.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import fnmatch
 import glob

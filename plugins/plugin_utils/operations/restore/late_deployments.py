@@ -8,8 +8,6 @@ another node. Such a service is stopped and started as restore_data does it. A r
 that an interrupted run has stopped for that.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The plans that the phases of a restore return."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the restore of a lost swarm from an archive. The other files of this folder have the parts."""
 
-from __future__ import annotations
-
 import os
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report a restore: how the swarm differs from the archive, and what is left to do."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the backup for a restore that names none, and find archives that are newer than a recovery point. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import typing as t

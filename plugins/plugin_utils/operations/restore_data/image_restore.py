@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide where saved images are loaded in a running swarm, without any data. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import functools

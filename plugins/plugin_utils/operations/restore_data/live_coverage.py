@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare a restore into a running swarm with the request, and with what the services mount now. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the restore of volumes, services or stacks from a recovery point into a running swarm."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The sentences with which restore_data ends. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turn the options of restore_files and one copy into the work of a host. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the listing of a copy's files, or their restore into a directory or a new volume."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Adapt the rotation's phases to roles/swarm/tasks/delegated/rotate.yml, in which one host loops over the managers."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

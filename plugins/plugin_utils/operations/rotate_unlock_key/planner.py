@@ -9,8 +9,6 @@ every manager's key file is verified.
 A run that is asked to rotate does so also after an interrupted run: nothing proves who made or saw the key that it finds.
 """
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

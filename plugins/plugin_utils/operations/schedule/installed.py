@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads the installed schedules from the lines that the role finds in units and crontabs. Pure."""
 
-from __future__ import annotations
-
 import itertools
 import posixpath
 import re

@@ -6,8 +6,6 @@
 They are applied only to the caller's own schedule: one of root must not run files from another user's home unasked.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import os

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan the systemd timer or cron job that runs a playbook at fixed times."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check the settings of a schedule and the files that they name, inside the ansible-playbook of its trial."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import hashlib

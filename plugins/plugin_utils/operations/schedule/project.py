@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan the setup that schedule makes without schedule_inventory: the backup and the verification of the run's own project."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The trial of a schedule: what it runs, and whether its output shows that the schedule can run."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the parallel unlock of all locked managers, and the wait for each swarm's quorum."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Verify archives, up to a test restore in an isolated engine, and the data of recovery points."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

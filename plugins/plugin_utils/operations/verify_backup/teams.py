@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which host verifies what. A worker gets only its own data, and never an archive or a key. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

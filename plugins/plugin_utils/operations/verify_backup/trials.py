@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Divide a recovery point into test restores, one for each task that has a check command. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import posixpath

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which data of recovery points is test-restored, and report the results. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose an archive among the listings of several places. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse and validate the destinations in swarm_copies."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import os

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the outcome of copying archives to their destinations, as roles/swarm/tasks/copy.yml has registered it."""
 
-from __future__ import annotations
-
 import os
 import typing as t
 

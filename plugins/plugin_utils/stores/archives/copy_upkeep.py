@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check the destinations in swarm_copies from the controller, and change their passwords, without a backup."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 from pathlib import Path

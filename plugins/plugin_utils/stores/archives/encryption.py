@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Encrypt and decrypt archives on the controller, in the format of age. Passwords and identities stay there."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import subprocess

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose which manager of a swarm is backed up, and whether its engine is stopped for that. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

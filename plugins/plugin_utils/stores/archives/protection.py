@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Refuse, before any change, destinations in swarm_copies that would expose an archive."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Move the archives of a directory from former passwords to the current one."""
 
-from __future__ import annotations
-
 import dataclasses
 import tempfile
 import typing as t

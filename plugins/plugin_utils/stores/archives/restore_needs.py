@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Word the report lines on the keys and passwords that a restore needs. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The public results of the roles backup and copy_archive."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

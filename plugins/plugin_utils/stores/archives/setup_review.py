@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find what an installation must do before its next backup, and carry out a change of password. It runs on the controller."""
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import shutil

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Open the restic repositories for archives that have no password of their own, and use swarm_backup_password."""
 
-from __future__ import annotations
-
 import os
 import typing as t
 

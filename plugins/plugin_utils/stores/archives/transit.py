@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Encrypt and decrypt the archives that pass through the controller, each once in a run."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import typing as t

@@ -6,8 +6,6 @@
 There is one file per swarm and kind of run, so no series appears in two files.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

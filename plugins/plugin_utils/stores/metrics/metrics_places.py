@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Collects the metrics of a run for the directories that its swarms name."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

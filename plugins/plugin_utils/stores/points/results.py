@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The results of the action swarm_recovery_point."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from .access.repository import Repository

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Name this playbook run for the data locks of the hosts, and tell whether the run that has such a lock has ended."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import hashlib

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the problems of a swarm's applications, and decide which of them fail an operation. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the tasks that run on another node than their data."""
 
-from __future__ import annotations
-
 from ....module_utils import say
 from ....module_utils.workloads.data_location import Status, TaskData
 from ...stores.points.backup.service_commands import send_back_command

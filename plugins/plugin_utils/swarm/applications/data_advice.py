@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Remedies for services with local data. None of their commands lets a task start on a node without its data."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import typing as t

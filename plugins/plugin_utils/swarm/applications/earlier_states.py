@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Word what has changed since an earlier state, and the command that returns to it."""
 
-from __future__ import annotations
-
 from ....module_utils import say
 from ....module_utils.raft.timeline.earlier_state import EarlierState, StateDifference
 

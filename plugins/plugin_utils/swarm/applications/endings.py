@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare the inspections before and after an operation, to find out why tasks have ended. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import itertools
 import typing as t

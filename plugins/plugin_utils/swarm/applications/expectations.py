@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Expectations for the application check that several operations share."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.workloads.impact import Event, impact_of

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the nodes and services that cannot reach each other. What a host could not check is never a problem."""
 
-from __future__ import annotations
-
 import collections
 import math
 import typing as t

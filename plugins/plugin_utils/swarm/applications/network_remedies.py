@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Commands that repair the overlay networks, and that keep every task with its data."""
 
-from __future__ import annotations
-
 from ....module_utils import say
 from .observation import Observation
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What each host of a swarm sees of the overlay networks, and which of these views can be compared."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What the hosts of one swarm reported at one time."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The planner of roles/swarm/tasks/applications, which all operations share."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The record of a problem that the application check has found."""
 
-from __future__ import annotations
-
 import dataclasses
 
 

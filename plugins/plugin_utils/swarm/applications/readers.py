@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the tasks that read a restored path on a host that did not get it. A read-only mount holds no task on its node."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Refuse to take a node away from a service that has no task, but has its data there. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -6,8 +6,6 @@
 A restore starts a client before its database has loaded. If the client gives up, its restart policy may leave it down.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe why the tasks of a service do not run, and choose the remedy from Docker's message."""
 
-from __future__ import annotations
-
 import ipaddress
 import itertools
 import re

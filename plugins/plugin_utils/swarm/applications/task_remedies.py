@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The remedy for each of Docker's messages about a task. task_causes.py fills in the fields."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the services whose tasks do not run, and the published ports that are closed."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

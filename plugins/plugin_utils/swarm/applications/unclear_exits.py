@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the services that have exited with status 0, and could be finished jobs or servers that are down. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

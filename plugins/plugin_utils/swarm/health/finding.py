@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A problem that a health check found."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

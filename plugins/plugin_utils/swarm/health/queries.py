@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Evaluate JMESPath queries over swarm facts, and compare the results with expected values. Pure."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import typing as t

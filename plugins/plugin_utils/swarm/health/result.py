@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The variable health_result and the statistic quorate_health. Field names are public."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the tasks that must move together because they share data, and refuse those that cannot move. Pure."""
 
-from __future__ import annotations
-
 import collections
 import copy
 import dataclasses

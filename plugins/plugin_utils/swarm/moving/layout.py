@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Track the node of each task and its data, now and after the planned moves. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import typing as t

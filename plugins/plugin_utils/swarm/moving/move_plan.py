@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The plan of move_data, as the operations that include it read it."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils.workloads.workload import Workloads

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The constraints that keep a service with its data after a move. Pure."""
 
-from __future__ import annotations
-
 import re
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The request for a move: the services and nodes that the user or another operation has chosen. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

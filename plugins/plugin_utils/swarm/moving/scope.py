@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which groups of tasks and data a request moves, after the unfinished move of an earlier run. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The mounts of a group that do not move with it, and that its target must therefore have already. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 from pathlib import PurePosixPath

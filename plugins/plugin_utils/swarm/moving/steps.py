@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and describe one move, whether it is new, continued or cancelled. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the target node of each group that moves, from the rules of the scheduler and from what the hosts have found. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import posixpath

@@ -6,8 +6,6 @@
 They are only warnings: a spec does not tell which API version a program asks for, or how many files it opens.
 """
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import ipaddress

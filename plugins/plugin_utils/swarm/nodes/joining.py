@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan the join of one host: its network settings, and the effect on the workloads of the nodes that it replaces."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

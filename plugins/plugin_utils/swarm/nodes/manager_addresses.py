@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare a manager's Raft address with the IP addresses of its host."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

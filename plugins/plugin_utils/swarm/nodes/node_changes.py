@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Select and check the nodes that a plan joins, demotes or removes."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The steps that plans pass to join.yml, hold.yml and finish.yml in roles/swarm/tasks."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

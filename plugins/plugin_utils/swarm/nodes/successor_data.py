@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check that a joining host has the local data of the tasks that it would take over from a former node."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which hosts only need their engine started or their manager unlocked."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -6,8 +6,6 @@
 Two old managers that keep running beside the new one form a second swarm with the same cluster ID.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan the engine restarts of roles/swarm/tasks/gossip.yml (docs/development/swarm_behaviour.md, Gossip)."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils.errors import Refused

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The table of a restore or a quorum recovery, which says what will happen to each host."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ...framework.planning.host_info import HostInfo

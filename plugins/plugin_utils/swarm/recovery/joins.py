@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which managers or workers of the inventory must join their swarm again."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

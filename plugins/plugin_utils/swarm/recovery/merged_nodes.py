@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide the labels and the availability of a host that replaces the nodes of several hosts. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.engine.model import Node

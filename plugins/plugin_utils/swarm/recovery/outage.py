@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report the tasks with local data that were held (swarm_hold with after_outage), or have moved, when a quorum returned."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the release of parked services, for roles/swarm/tasks/storage.yml and unpark.yml."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The plans of roles/swarm/tasks/bring_nodes_back.yml, which later phases and the reports read."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

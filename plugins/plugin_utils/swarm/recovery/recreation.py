@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the manager that recreates objects, and describe its results, for bring_back and replay."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

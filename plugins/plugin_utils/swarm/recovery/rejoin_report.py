@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report which nodes are back after a restore, a quorum recovery or bring_nodes_back."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

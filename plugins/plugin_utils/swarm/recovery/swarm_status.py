@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe a recovered swarm, and compare its objects with an earlier inventory."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

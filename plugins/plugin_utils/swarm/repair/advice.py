@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the command to advise for a damaged host, by asking the planner of the repair."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the least lossy way to repair each damaged node of a swarm. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

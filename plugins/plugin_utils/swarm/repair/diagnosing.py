@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Request and read the diagnoses of hosts, for the health check and the repair."""
 
-from __future__ import annotations
-
 import typing as t
 
 from ....module_utils.results.repair import RepairResult

@@ -7,8 +7,6 @@ A second manager receives the store from the first one's memory. The first is th
 store, and promoted again. It keeps its node ID and its tasks.
 """
 
-from __future__ import annotations
-
 import dataclasses
 
 from ....module_utils import say

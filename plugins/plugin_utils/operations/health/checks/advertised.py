@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check that the managers advertise addresses at which other hosts can reach them."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from .....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the backup archives."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.archive.manifest import ENCRYPTED, cluster_of_name, time_of_name
 from .....module_utils.errors import BadArchive

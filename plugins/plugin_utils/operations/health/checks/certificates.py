@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the node certificates and the root CA."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.moment import days_since, has_expired, moment
 from ....swarm.health.finding import Finding, Findings

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the clocks of the hosts and the controller."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from .....module_utils.moment import moment, moment_text

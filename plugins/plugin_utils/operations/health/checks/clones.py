@@ -7,8 +7,6 @@ Both hosts run the node's tasks. Each registration ends the session of the other
 addresses and host names in turn (moby/swarmkit manager/dispatcher).
 """
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the quorum as a whole: agreement, leader, fault tolerance and zones."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.engine import quorum
 from ....framework.planning.host_info import HostInfos

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the backups of application data. They run after all others, and only with swarm_data_repository."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the state directories and image stores: free space and snapshot size."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.listing import mebibytes_text
 from ....framework.planning.host_info import FREE_SPACE_SAFELY

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the Docker engines: whether they can start, and their versions."""
 
-from __future__ import annotations
-
 import collections
 
 from .....module_utils import say

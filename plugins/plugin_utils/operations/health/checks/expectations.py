@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The site's own checks from swarm_expect."""
 
-from __future__ import annotations
-
 from ....swarm.health.finding import Finding, Findings
 from ....swarm.health.queries import unmet_expectations
 from ..context import Context

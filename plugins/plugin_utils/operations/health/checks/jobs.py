@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Check for services that look like finished jobs, but may be servers that are down."""
 
-from __future__ import annotations
-
 from .....module_utils.engine.services.purpose import JOB, has_invalid_label
 from ....swarm.applications.observation import Observation
 from ....swarm.applications.unclear_exits import PURPOSE_UNCLEAR, unclear_exits

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of individual managers: reachability, locks and addresses."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.address import host_of
 from .....module_utils.engine import quorum

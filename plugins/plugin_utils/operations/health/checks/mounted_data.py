@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks that the data of each service is still under its tasks. They run again with the recovery points, if there are any."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

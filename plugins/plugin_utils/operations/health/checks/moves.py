@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report a move of data that has not finished, and one whose constraint a deployment has undone."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.errors import Refused
 from .....module_utils.workloads.move_record import FINISH_MOVE, HOME, MOVE, is_being_moved

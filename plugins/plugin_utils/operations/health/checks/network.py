@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the network between the nodes: ports, gossip, names, packets and the ingress network."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import ipaddress

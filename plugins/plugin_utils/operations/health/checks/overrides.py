@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Report the temporary changes that a running or interrupted operation has made to services."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the services: replicas, stuck tasks and local data."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of services that may have all their tasks, and are nevertheless broken or endanger their data."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

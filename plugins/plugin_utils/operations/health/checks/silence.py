@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the questions that got no answer, so that silence never passes for health."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils import say

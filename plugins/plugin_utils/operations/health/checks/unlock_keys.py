@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Checks of the unlock key and its escrow."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.moment import days_since
 from ....framework.keys.rotation import ROTATE_KEY, STORE_KEY

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Collect the facts on the swarm for the recovery sheet. A planner passes them to the step that stores a backup."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

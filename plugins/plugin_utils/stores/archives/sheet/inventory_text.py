@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Write the YAML of the sheet's inventory. Text from users and hosts never becomes a template."""
 
-from __future__ import annotations
-
 import sys
 import typing as t
 

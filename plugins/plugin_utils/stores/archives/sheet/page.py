@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Write the recovery sheet. Everything but the commands is a comment, and pasting all of it restores nothing."""
 
-from __future__ import annotations
-
 import collections
 import re
 import textwrap

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe the destinations of backups for the recovery sheet. Each secret is replaced by a name."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import re

@@ -7,8 +7,6 @@ rclone writes each file under its final name, and does not sync it. restic names
 damage can be proven without the password.
 """
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os

@@ -6,8 +6,6 @@
 Every `path` is that directory. Only its stores can be left half written: restic writes `points` itself, atomically.
 """
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import fcntl

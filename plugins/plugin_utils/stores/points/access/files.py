@@ -7,8 +7,6 @@ A path is one of that protocol, such as `config` or `keys/ID`. Every method rais
 for a file that is proven to be missing.
 """
 
-from __future__ import annotations
-
 import base64
 import copy
 import http.client

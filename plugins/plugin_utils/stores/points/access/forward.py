@@ -8,8 +8,6 @@ command or on none, and those of the user's configuration fail in a second conne
 connection starts without any, and is then asked for ours alone.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

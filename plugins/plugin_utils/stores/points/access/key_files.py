@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the key files of a restic repository that the user's passwords open."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils.errors import Refused

@@ -7,8 +7,6 @@ The host gets neither the key of their store, nor any blob that they do not cont
 passes, so nothing is stored on the controller. Packs keep their names, by which restic's errors identify damage.
 """
 
-from __future__ import annotations
-
 import collections
 import contextlib
 import dataclasses

@@ -7,8 +7,6 @@ Every part gets its new key before any loses its old one, and `points` comes las
 the password that opens `points` opens all parts, and an old key there says that the change is unfinished.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils.errors import CopyFailed, Refused

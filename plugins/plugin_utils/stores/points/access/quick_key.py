@@ -6,8 +6,6 @@
 Its password is derived from the user's with scrypt, so it needs no second stretching. restic's own key stays beside it.
 """
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import tempfile

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Translate the address and the credentials of a restic backend for rclone."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import os

@@ -6,8 +6,6 @@
 rclone presents a backend as a REST server. It has no read-only mode, so a client never gets its password.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import secrets

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The repositories of a site: swarm_data_repository, its copies, and the one that a run reads."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import os

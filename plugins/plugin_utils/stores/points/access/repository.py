@@ -7,8 +7,6 @@
 a password that is derived from the user's and does not reveal it (docs/reference/recovery_point_format.md).
 """
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import hashlib

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Serve one store and one loan by restic's REST protocol, to a client that must reach nothing else."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import functools

@@ -6,8 +6,6 @@
 restic itself cannot write a key without half a second of scrypt, nor show a reader only some of its snapshots.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import hmac

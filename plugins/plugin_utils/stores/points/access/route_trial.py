@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Test for prepare that a node can reach the data repository. This is the controller's part."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

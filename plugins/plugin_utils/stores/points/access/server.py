@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Serve a restic repository on the controller's loopback, with rclone and a password."""
 
-from __future__ import annotations
-
 import collections
 import contextlib
 import os

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Put the recovery sheet beside a repository, where it can be read without the repository's password."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Show restic a store with only some of its snapshots, because restic check walks all that it sees."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import os

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Create stores without restic init, which takes two seconds. Their passwords are derived, so their keys need no stretching."""
 
-from __future__ import annotations
-
 from .damaged_files import KEYS
 from .files import CONFIG, RepositoryFiles, exists
 from .restic_format import Key, file_name, new_config, store_keys

@@ -6,8 +6,6 @@
 A name depends on the inventory and on the swarm's labels, never on what the host reports.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Show how far a transfer has come while its task runs, whatever the callback."""
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import re

@@ -6,8 +6,6 @@
 It is served on the controller's loopback, with a random password. ssh forwards a loopback port of the node to it.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import secrets

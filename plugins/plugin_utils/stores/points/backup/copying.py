@@ -7,8 +7,6 @@ restic copy gives each snapshot a new ID, so a point gets a new manifest there, 
 ordinary repository: it has a point either whole or not at all.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import functools

@@ -9,8 +9,6 @@ which the claims are evidence. Either fails every backup that selects the data, 
 it up. A declared job may run on any node, so the ledger records its local volumes without holding it to them.
 """
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import functools

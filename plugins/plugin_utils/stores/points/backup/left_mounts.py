@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describe the data that a service has left by changing its mounts, and how to get it back. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

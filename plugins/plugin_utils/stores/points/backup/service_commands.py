@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The commands for a service and its data that both a backup and health print."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from .....module_utils.engine.services.purpose import JOB
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether a node that does not answer may have data that a backup should contain. Pure."""
 
-from __future__ import annotations
-
 from .....module_utils import say
 from ..point.manifest import KnownData, Ledger
 from ..sources.network_storage import NETWORK_LINEAGE

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Open the repository for a backup, and store its recovery point. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import math

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Combine the best copies from the recovery points of a swarm into one point to restore. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

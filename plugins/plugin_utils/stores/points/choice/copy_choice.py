@@ -6,8 +6,6 @@
 A task that moves leaves its volume behind, so a point can have a stale copy beside the one that was in use.
 """
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

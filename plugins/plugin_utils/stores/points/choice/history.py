@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the best copies across the recovery points of a swarm. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import typing as t

@@ -6,8 +6,6 @@
 Without that, a backup, a verification or the clock could give `latest` or a time another meaning halfway through a restore.
 """
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils.encoding import Json

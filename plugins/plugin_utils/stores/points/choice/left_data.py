@@ -6,8 +6,6 @@
 The archive has such a task on the node with the substitute, and the hosts were inspected before they got either copy.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the data of a recovery point that has since been moved to another host, and has survived there. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

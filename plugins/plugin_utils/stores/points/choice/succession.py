@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Match the nodes of a lost swarm to the hosts that replace them, and send each node's data to its host. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

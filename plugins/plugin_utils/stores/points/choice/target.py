@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The host and the name under which a copy is restored. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import re

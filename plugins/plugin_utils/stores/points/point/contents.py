@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Summarize what a recovery point has, so that points can be compared without their manifests. Pure."""
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import typing as t

@@ -7,8 +7,6 @@ Before a point is written, a marker snapshot, the seal, is stored in the shared 
 by a killed run, and data with a seal belongs to a point, even if that is missing from the listing of the points.
 """
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Update the list of copies that retention must keep, from recovery points that predate that list and from verification results. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide whether a copy is good or suspect, for restores, retention and listings. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

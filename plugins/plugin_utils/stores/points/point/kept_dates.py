@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Set the expiry dates of kept copies, and carry them from one review to another. A printed date never moves back. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Group items that share a key, directly or through other items. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

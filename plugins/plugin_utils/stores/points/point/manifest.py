@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The manifest of a recovery point. docs/reference/recovery_point_format.md describes the format."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import enum

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Record in a manifest what each service needs on a new host. docs/reference/recovery_point_format.md describes the format."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from .....module_utils.engine.services.storage import LocalData

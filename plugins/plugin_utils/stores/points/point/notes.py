@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The snapshots in the stores that belong to no recovery point (docs/reference/recovery_point_format.md). Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

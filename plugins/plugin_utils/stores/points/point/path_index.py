@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the items whose paths overlap a path, without comparing all pairs. Pure."""
 
-from __future__ import annotations
-
 import collections
 import posixpath
 import typing as t

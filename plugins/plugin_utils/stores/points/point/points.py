@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the recovery point that the user means. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide from which recovery point each volume or bind mount is restored. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .judgement import Judgement, copied_together

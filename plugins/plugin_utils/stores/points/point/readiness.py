@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The forecast of which services would return after the loss of all hosts, for results and statistics. Field names are public."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which copies retention keeps because data may have been lost after them. This guess never chooses what is restored. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from .....module_utils.listing import size_text

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Name tasks as the lineage records on the nodes do. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .manifest import Use

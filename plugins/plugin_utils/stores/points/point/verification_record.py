@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The last verification of each volume of a swarm, and the failed ones. docs/reference/recovery_point_format.md describes the format. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

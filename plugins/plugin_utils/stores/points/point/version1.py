@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Derive the fields of later manifest versions from the `skipped` lines of a version 1 manifest. Pure."""
 
-from __future__ import annotations
-
 import re
 import typing as t
 

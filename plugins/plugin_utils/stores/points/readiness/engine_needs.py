@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the engine settings, plugins, networks and volumes that a service needs and a newly installed engine lacks. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils.results.engine_setup import EngineSetup, EngineUse

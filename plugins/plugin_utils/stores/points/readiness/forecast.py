@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan a restore on blank hosts, and compare what it brings with what the services need. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

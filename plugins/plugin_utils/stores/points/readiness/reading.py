@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read from the repositories what a forecast needs. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Put the readiness of a swarm into words, for reports and for the recovery sheet. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils import say

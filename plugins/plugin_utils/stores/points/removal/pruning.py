@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Remove recovery points with their data: by retention, or because the user names them. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide when the data of removed points is deleted. A prune reads all trees, and deletes what unfinished uploads have sent."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils import say

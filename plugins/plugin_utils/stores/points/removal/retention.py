@@ -7,8 +7,6 @@ The rules are applied to each volume and bind mount on its own, among the points
 any of its copies does. So a point is displaced only by newer ones with the same data, and a good copy only by good ones.
 """
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import enum

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Say in a plan which recovery points its copies come from, and why. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

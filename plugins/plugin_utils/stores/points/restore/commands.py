@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The commands that a restore of data advises. None of them is confirmed, so each prints a plan first. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils import say

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which recorded links and disposable directories each host gets. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import posixpath

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Predict how blank hosts would get the image of a service. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 
 from .....module_utils.parsing.image_reference import ImageReference

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide where data goes in a running swarm, which services stop for that, and where their tasks start again. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import functools

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Plan and report the data that restore and replay bring back from a recovery point. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import posixpath

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the services whose image tag names another image than at their backup, and say how to get the former one. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

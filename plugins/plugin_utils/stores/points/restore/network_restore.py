@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Choose the node that restores a copy to network storage, and find the services that must stop meanwhile. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

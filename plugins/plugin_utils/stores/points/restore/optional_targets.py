@@ -6,8 +6,6 @@
 They replace nothing, so no service stops for them, and no conflict among them refuses a restore.
 """
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

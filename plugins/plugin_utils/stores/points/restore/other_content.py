@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Let the user choose between the backup and other content that a host has at its destination. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The restored paths that tasks mount read-only, which the plan of a restore passes to the application check."""
 
-from __future__ import annotations
-
 import dataclasses
 
 

@@ -6,8 +6,6 @@
 Stopping and starting a service runs its tasks again. A finished seed job would overwrite what was just restored.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Turn the copies of a recovery point into the work of each host, and describe what the hosts report. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the services that do not run on their restored data, and say what the user can try. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

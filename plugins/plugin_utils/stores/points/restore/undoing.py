@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tell the user how to finish or undo a restore in place. Pure."""
 
-from __future__ import annotations
-
 import typing as t
 
 from .....module_utils import say

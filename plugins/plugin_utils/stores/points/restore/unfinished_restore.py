@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find how far an unfinished restore_data has come, and on which data its services start if it is cancelled. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

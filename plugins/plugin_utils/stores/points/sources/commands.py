@@ -6,8 +6,6 @@
 A manifest has only the name of a recipe, so its commands are those of the installed release.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

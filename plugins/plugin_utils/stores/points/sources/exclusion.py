@@ -6,8 +6,6 @@
 Patterns are translated to the root of the copy. One that is invalid or disputed is not applied, so the copy has more.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 import typing as t

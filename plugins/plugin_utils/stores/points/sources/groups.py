@@ -7,8 +7,6 @@ A restore replaces the whole of a volume or a path by what a dump builds. So a d
 service or container writes to, or whose other parts have copies of their own.
 """
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the anonymous volumes with data that a user would expect in the backup. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import typing as t

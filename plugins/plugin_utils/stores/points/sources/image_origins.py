@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the image of each service on the nodes, and where it came from. Pure: no registry is asked."""
 
-from __future__ import annotations
-
 import functools
 import re
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find who uses the network storage of a swarm, under any name and on any node, and which node reads it. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -6,8 +6,6 @@
 They ignore the service's PGDATA, omit MariaDB's health check login, and omit the files beside a SQLite database.
 """
 
-from __future__ import annotations
-
 import hashlib
 import posixpath
 import re

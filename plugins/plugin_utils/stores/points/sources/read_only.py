@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which read-only bind mounts get an optional copy, and on which nodes a restore needs it. Pure."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The recipes: dump, restore and check commands for known databases, assembled from the files in recipe_scripts."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import posixpath

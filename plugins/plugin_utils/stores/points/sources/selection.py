@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which data of a swarm is backed up. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import functools

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The services of a swarm, with the volumes and paths that their mounts name on each node. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import functools

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Parse what users select for data backups, and how each service is backed up."""
 
-from __future__ import annotations
-
 import dataclasses
 import posixpath
 import re

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find which data each node of a swarm holds, and which services use it. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import functools

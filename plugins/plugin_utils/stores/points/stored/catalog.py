@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Write, list, read and forget the snapshots of recovery points. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import collections
 import concurrent.futures
 import contextlib

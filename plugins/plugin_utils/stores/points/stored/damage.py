@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The known damage of a repository, and how to repair it. docs/reference/recovery_point_format.md describes the record. Pure."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

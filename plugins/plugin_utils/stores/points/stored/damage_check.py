@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Look for damage in the stores of a repository, and keep its record. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import io

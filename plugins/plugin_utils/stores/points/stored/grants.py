@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which parts of a repository a host can access during one task: its own store, and a loan of the other snapshots that it needs."""
 
-from __future__ import annotations
-
 import contextlib
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the records on suspect, verified and damaged copies of a swarm. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import collections
 import dataclasses
 import typing as t

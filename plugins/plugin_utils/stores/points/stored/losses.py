@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Prove that files of a restic repository are lost or corrupt. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import io

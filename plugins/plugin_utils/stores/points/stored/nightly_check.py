@@ -8,8 +8,6 @@ and index files never change, so the second proof holds for as long as none of t
 of the new snapshots then proves as much as one of all snapshots. It can only confirm: any failure leads to the full check.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import json

@@ -6,8 +6,6 @@
 Not every backend can list a directory, so `points` has a record of each host's store. It is written before the store.
 """
 
-from __future__ import annotations
-
 import concurrent.futures
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read and write the verification records, which are snapshots beside the recovery points. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import json

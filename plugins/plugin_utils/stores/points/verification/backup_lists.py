@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Format lists of archives and recovery points."""
 
-from __future__ import annotations
-
 import collections
 import typing as t
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read recovery points for verify_backup and health, and store verification results. A bad swarm does not hide the others."""
 
-from __future__ import annotations
-
 import concurrent.futures
 import dataclasses
 import typing as t

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Tell a lost copy from a failed download. A node cannot, so the controller lists the repository with restic."""
 
-from __future__ import annotations
-
 import contextlib
 import typing as t
 

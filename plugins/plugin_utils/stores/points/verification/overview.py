@@ -7,8 +7,6 @@ Each start of restic costs half a second, so the tags of the snapshots are the s
 only the newest has its manifest read.
 """
 
-from __future__ import annotations
-
 import collections
 import concurrent.futures
 import dataclasses

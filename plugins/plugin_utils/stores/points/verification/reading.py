@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read a whole repository over several runs, one part in each. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import secrets

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Record a failed restore or check command in every repository with that copy. It runs restic on the controller."""
 
-from __future__ import annotations
-
 import typing as t
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide from its settings what a verification tests. Pure."""
 
-from __future__ import annotations
-
 import dataclasses
 import typing as t
 

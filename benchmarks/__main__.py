@@ -23,7 +23,7 @@ sys.path[:0] = [
     for place in ("tests/scenarios", "tests/lab", "build", "tests/plans", "tests/playbooks", "tests", "tools/demo")
 ]
 
-from common import DATA_FIGURES, DATA_FILES, DATA_MEGABYTES, FIGURES, ROUNDS, Bench, Trials, save  # noqa: E402
+from common import DATA_FIGURES, DATA_FILES, DATA_MEGABYTES, FIGURES, ROUNDS, Bench, save  # noqa: E402
 
 from quorate_lab import engine_under_test  # noqa: E402
 
@@ -44,7 +44,7 @@ def main() -> None:
         "--against",
         type=Path,
         metavar="PATH",
-        help="the collections path of another build, for every_playbook, outage, used_swarm, small_volumes, data_nodes, data_repeat and data_volumes",
+        help="the collections path of another build, for every_playbook, outage, data_nodes and data_volumes",
     )
     parser.add_argument("--only", nargs="+", default=(), metavar="NAME", help="playbooks and swarms of every_playbook")
     parser.add_argument("--tasks", action="store_true", help="print the seconds of each task of every_playbook")
@@ -55,7 +55,6 @@ def main() -> None:
     if unknown := sorted(set(wanted) - set(FIGURES)):
         parser.error(f"there is no figure {', '.join(unknown)}; there are {', '.join(FIGURES)}")
     engine = engine_under_test()
-    missed = []
     with Bench(engine, megabytes=options.megabytes, files=options.files) as bench:
         bench.only, bench.prints_tasks = options.only, options.tasks
         if options.against:
@@ -67,13 +66,7 @@ def main() -> None:
             bench.count = options.rounds or getattr(figure, "DEFAULT_ROUNDS", ROUNDS)
             found = figure.measure(bench)
             save(name, found, engine=engine, load=load)
-            if isinstance(found, Trials):
-                print(found.verdict())
-                if not found.met:
-                    missed.append(name)
             print(f"{name}: {time.monotonic() - began:.0f} s", flush=True)
-    if missed:
-        sys.exit(f"Goal missed: {', '.join(missed)}")
 
 
 if __name__ == "__main__":

@@ -34,43 +34,19 @@ RESULTS = ROOT / "benchmarks" / "results"
 DATA_FIGURES = ("data_stall", "data_time")
 #: All figures, each a module of this directory; those that need the same lab follow one another.
 FIGURES = (
-    "downtime",
     "memory",
-    "verification",
-    "api_gap",
     "whole_backup",
-    "used_swarm",
-    "small_volumes",
     "fleet",
     "many_swarms",
     "first_write",
     "recovery",
-    "applications_answer",
     "outage",
     "every_playbook",
-    "repair",
-    "restore_anywhere",
     *DATA_FIGURES,
-    "data_second_backup",
-    "data_repeat",
-    "data_history",
     "data_volumes",
     "data_large",
-    "data_late",
-    "data_planning",
-    "data_retention",
-    "data_listing",
-    "data_copy",
     "data_nodes",
     "data_relay",
-    "data_move",
-    "final_check",
-    "maintenance",
-    "swarm_info",
-    "raft_store",
-    "repeated_backups",
-    "repeated_restores",
-    "stack_planning",  # last, because it replaces restic in this process
 )
 MEGABYTE = 1_000_000
 THIS_BUILD = "this build"
@@ -112,23 +88,6 @@ class Series:
         return sorted(
             one / base for one, base in zip(self.values[subject], self.values[self.baseline], strict=True) if base
         )
-
-
-#: What was observed in one round, by column heading.
-Row = dict[str, Any]
-
-
-@dataclass(frozen=True)
-class Trials:
-    """One operation repeated to test its reliability. Every round counts, and there is no baseline."""
-
-    goal: str
-    met: bool
-    summary: str
-    rows: list[Row]
-
-    def verdict(self) -> str:
-        return f"{self.summary} Goal {'met' if self.met else 'missed'}: {self.goal}."
 
 
 def _brief(value: Any) -> str:
@@ -252,8 +211,6 @@ class Bench:
         #: The parts of a figure that are measured; all if it is empty.
         self.only: Sequence[str] = ()
         self.prints_tasks = False
-        #: Megabytes that backups have taken at most, by the size of the state.
-        self.peaks: dict[str, list[float]] = {}
         self._stack = ExitStack()
         self._kind = ""
         self._made: Any = None
@@ -338,7 +295,7 @@ def machine() -> str:
     return f"{found[1] if found else platform.machine()}, {os.cpu_count()} CPUs"
 
 
-def save(name: str, found: Sequence[Series] | Trials, *, engine: str, load: float) -> None:
+def save(name: str, found: Sequence[Series], *, engine: str, load: float) -> None:
     """Keep the result of a figure."""
     result: dict[str, Any] = {
         "date": datetime.date.today().isoformat(),
@@ -347,11 +304,8 @@ def save(name: str, found: Sequence[Series] | Trials, *, engine: str, load: floa
         "machine": machine(),
         "python": platform.python_version(),
         "load": round(load, 2),
+        "series": [_rounded(asdict(each)) for each in found],
     }
-    if isinstance(found, Trials):
-        result["trials"] = _rounded(asdict(found))
-    else:
-        result["series"] = [_rounded(asdict(each)) for each in found]
     RESULTS.mkdir(exist_ok=True)
     (RESULTS / f"{name}.json").write_text(json.dumps(result, indent=1) + "\n")
 

@@ -117,11 +117,6 @@ class Controller:
             command = ["restic", "init", "--repo", str(self._template / part)]
             execute(command, {**os.environ, **self._environment, "RESTIC_PASSWORD": secret})
 
-    def use_build(self, collections_path: Path) -> None:
-        """Run the following playbooks with another build, and with its own cache: all repositories have the same ID."""
-        self._environment["ANSIBLE_COLLECTIONS_PATH"] = str(collections_path)
-        self._environment["RESTIC_CACHE_DIR"] = f"{self._directory}/caches{collections_path}"
-
     def empty(self, repository: str) -> None:
         """Create a repository, or replace it by an empty one."""
         shutil.rmtree(self._directory / repository, ignore_errors=True)

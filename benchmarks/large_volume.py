@@ -25,7 +25,6 @@ from quorate_lab.process import wait_until
 
 REPOSITORY = {"repository": "/var/lib/docker/repository", "password": "benchmark-password"}
 RESTIC = f"RESTIC_PASSWORD={REPOSITORY['password']} restic --quiet --repo {REPOSITORY['repository']}"
-VOLUME = "/var/lib/docker/volumes/files/_data"
 #: Runs a module in this process, so that its memory is known without that of restic.
 _OWN_MEMORY = (
     "python3 -c 'import atexit, resource, runpy, sys; "

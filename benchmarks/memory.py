@@ -4,20 +4,15 @@
 
 """How much memory a backup takes of a small and of a large state.
 
-Peak memory of `swarm_backup`, as reported by the kernel. Most of it is the interpreter and the libraries. A run that
-also measures the downtime reuses those backups.
+Peak memory of `swarm_backup`, as reported by the kernel. Most of it is the interpreter and the libraries.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-
-from common import LARGE, MEGABYTE, SIZES, SMALL, Bench, Series, measured, of_two_sizes, sent_module
+from common import LARGE, MEGABYTE, SMALL, Bench, Series, measured, of_two_sizes, sent_module
 
 
 def measure(bench: Bench) -> list[Series]:
-    if bench.peaks:
-        return [series({size: bench.peaks[size][: bench.count] for size in SIZES})]
     hosts = of_two_sizes(bench)
     commands = {
         size: sent_module(lab, host, "swarm_backup", allow_control_plane_outage=True, keep=1)
@@ -29,8 +24,4 @@ def measure(bench: Bench) -> list[Series]:
         host.run(["systemctl", "reset-failed", "docker.service", "docker.socket"])
         return measured(host, commands[size]).memory / MEGABYTE
 
-    return [series(bench.rounds({SMALL: lambda: peak(SMALL), LARGE: lambda: peak(LARGE)}))]
-
-
-def series(found: Mapping[str, Sequence[float]]) -> Series:
-    return Series("swarm_backup", "MB", SMALL, found)
+    return [Series("swarm_backup", "MB", SMALL, bench.rounds({SMALL: lambda: peak(SMALL), LARGE: lambda: peak(LARGE)}))]

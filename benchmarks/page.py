@@ -74,12 +74,9 @@ def measured_claims(results: Results) -> Iterator[tuple[Claim, Series]]:
         yield claim, found[0]
 
 
-def method_of(name: str, result: Mapping[str, Any], release: str) -> str:
-    """A list item with the method, the machine and the number of rounds; for repeated trials, with their outcome."""
+def method_of(name: str, result: Mapping[str, Any]) -> str:
+    """A list item with the method, the machine and the number of rounds."""
     run = f"{result['date']}, {result['machine'].rpartition(',')[0].replace('(R)', '')}"
-    if "trials" in result:
-        age = "" if result.get("release") == release else f"before {release}, "
-        return f"- `{name}` ({age}{run}): {METHODS[name]} {result['trials']['summary']}\n"
     counts = [len(series.values[series.baseline]) for series in series_of(result)]
     rounds = f"{min(counts)} to {max(counts)}" if min(counts) < max(counts) else counts[0]
     return f"- `{name}` ({run}, n={rounds}): {METHODS[name]}\n"
@@ -145,7 +142,7 @@ def page(results: Results) -> str:
     notes = [f"- {claim.label}: {claim.note}.\n" for claim, dummy in claims if claim.note]
     notes += [f"- {note}.\n" for note in PLAYBOOK_NOTES if "every_playbook" in results]
     parts += ["## Where the time goes\n", "".join(notes)]
-    parts += ["## Methods\n", "".join(method_of(name, results[name], release) for name in METHODS if name in results)]
+    parts += ["## Methods\n", "".join(method_of(name, results[name]) for name in METHODS if name in results)]
     return "\n".join(parts)
 
 

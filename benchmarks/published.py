@@ -34,47 +34,18 @@ EARLIER_BUILDS = ("other build", "release 1.3.0")
 #: The page's words for each baseline in the results.
 BASELINES = {
     "1 swarm": "one swarm",
-    "100 points": "100 points",
-    "30 services": "30 services",
-    "5,000 snapshots": "5,000 snapshots",
     "64 MB": "64 MB of state",
     "a tenth": "a tenth of the data",
-    "an empty log": "an empty log",
     "bare command": "`docker swarm init --force-new-cluster`",
     "builtin modules": "Docker's steps as a playbook of builtin modules",
-    "alone": "the small service alone",
-    "by hand": "`docker node ls && docker service ls`",
-    "first copy": "the first transfer",
     "first night": "the first night",
-    "full copy": "copying all files in the pause",
-    "gzip -t": "`gzip -t`",
-    "loop over ssh": "an SSH loop that drains, upgrades and waits",
     "plain restic": "one restic snapshot of all volumes",
     "play of the two calls": "a play with only the two essential module calls",
-    "restart": "a restart of that engine",
     "restic alone": "restic on the directory itself",
-    "restic backup": "`restic backup` of the live volume",
-    "restic copy": "`restic copy` of the data alone",
-    "restore": "`restore`",
-    "rsync script": "the same rsync passes by script",
-    "same address": "the archived address",
     "scale to 0 and tar.gz": "scale to 0, `tar czf`, scale up",
     "script": "a script without checks",
-    "stop, tar, start": "stop, `tar` over SSH, start",
-    "the second night": "the second night",
-    "the volume": "the whole volume",
-    "without": "the operation without the check",
 }
 CLAIMS = (
-    Claim("Manager downtime in a cold backup, 64 MB", "downtime", "swarm_backup", "^64 MB"),
-    Claim(
-        "Manager downtime in a cold backup, 500 MB",
-        "downtime",
-        "swarm_backup",
-        "^500 MB",
-        note="the copy takes 0.07 s, and the rest is the engine's stop and start, which vary by more than the difference",
-    ),
-    Claim("API gap, leader backed up", "api_gap", "backup", "leader"),
     Claim(
         "`backup`, cold",
         "whole_backup",
@@ -83,18 +54,9 @@ CLAIMS = (
         note="the playbook also verifies the archive and checks the applications",
     ),
     Claim("The same, beside a playbook", "whole_backup", "playbook", "beside a playbook"),
-    Claim("`backup`, cold, 18 MB of raft log, CPU", "used_swarm", "18 MB of log", "^backup, this"),
-    Claim("`health`, 18 MB of raft log, CPU", "used_swarm", "18 MB of log", "^health, this"),
-    Claim("`health`, a full log segment, CPU", "used_swarm", "a full segment", "^health, this"),
-    Claim("`health` with a repository, CPU", "small_volumes", THIS_BUILD, "^health"),
-    Claim("`backup_data`, 2 small volumes, CPU", "small_volumes", THIS_BUILD, "^backup_data, 2 "),
-    Claim("`backup_data`, 60 small volumes, CPU", "small_volumes", THIS_BUILD, "^backup_data, 60 "),
-    Claim("Download of the 60 volumes, CPU", "small_volumes", THIS_BUILD, "^download"),
     Claim("`backup`, six swarms", "fleet", "6 swarms", "playbook", note="six engines restart on two CPUs"),
     Claim("`backup`, 300 swarms", "many_swarms", "playbook", "^300 "),
     Claim("`backup`, memory, 500 MB", "memory", "500 MB"),
-    Claim("Archive verification, 500 MB", "verification", "level raft", "^500 MB"),
-    Claim("Raft store", "raft_store", "every record", "^300 .* snapshot"),
     Claim(
         "`recover_quorum`, until the first write",
         "first_write",
@@ -116,13 +78,6 @@ CLAIMS = (
         "total loss",
         note="the forced cluster and the joins take a quarter. The rest is Ansible's tasks, and checks that the script omits",
     ),
-    Claim(
-        "`restore` of a single manager without volumes, until all applications answer",
-        "applications_answer",
-        "restore",
-        "last answer",
-        note="the playbook verifies the archive and the hosts first. The script's time depends on when the workers retry",
-    ),
     Claim("The demo's `restore`, until the first application runs", "outage", THIS_BUILD, "^restore, first"),
     Claim(
         "The same, until all run and the database answers",
@@ -143,8 +98,6 @@ CLAIMS = (
     ),
     Claim("The same, until the playbook ends", "outage", THIS_BUILD, "^restore_data, end"),
     Claim("`recover_quorum` in the demo's swarm", "outage", THIS_BUILD, "^recover_quorum"),
-    Claim("`restore`, new address", "restore_anywhere", "new address", "^restore"),
-    Claim("`repair`", "repair", "repair", "^time"),
     Claim("Application stall, 1 GB on XFS, cached", "data_stall", "backup_data", "^1000 MB on xfs"),
     Claim(
         "Application stall, 1 GB on ext4, cached",
@@ -176,20 +129,6 @@ CLAIMS = (
         note="a new task without a health check is watched until it has run for 10 s. The playbook also checks, stops, swaps and "
         "starts in separate calls; none of this grows with the data",
     ),
-    Claim("Next backup of 100,000 idle files, CPU", "data_second_backup", "swarm_data_backup", "idle, CPU"),
-    Claim("The same, scratch space", "data_second_backup", "swarm_data_backup", "idle, scratch"),
-    Claim(
-        "Next backup of 100,000 busy files, CPU",
-        "data_second_backup",
-        "swarm_data_backup",
-        "busy, CPU",
-        note="restic goes through the tree four times: to store it live, to list that snapshot, to store the changes, and to compare the result",
-    ),
-    Claim("The same, pause", "data_second_backup", "swarm_data_backup", "busy, pause"),
-    Claim("The same, scratch space", "data_second_backup", "swarm_data_backup", "busy, scratch"),
-    Claim("The same, bytes read", "data_second_backup", "swarm_data_backup", "busy, read"),
-    Claim("A normal night with 100 points, CPU", "data_history", "a normal night"),
-    Claim("The weekly night that walks all 100, CPU", "data_history", "a night that walks the history"),
     Claim("Download of 6 small volumes from S3", "data_volumes", THIS_BUILD, "^6 .*beside plain"),
     Claim(
         "Download of 60 small volumes from S3",
@@ -206,7 +145,6 @@ CLAIMS = (
     ),
     Claim("The same, with the node", "data_volumes", THIS_BUILD, "^60 .*all requests"),
     Claim("Nightly growth for an unchanged image", "data_volumes", THIS_BUILD, "^60 .*image"),
-    Claim("Second `backup_data`", "data_repeat", THIS_BUILD),
     Claim("Next backup of 10 GB", "data_large", "the whole", "time by bytes"),
     Claim("The same, memory", "data_large", "the whole", "memory by bytes"),
     Claim(
@@ -218,23 +156,6 @@ CLAIMS = (
     ),
     Claim("The same, pause", "data_large", "the whole", "pause by files"),
     Claim("The same, memory", "data_large", "the whole", "memory by files"),
-    Claim("`restore`, a small service beside a large volume", "data_late", "beside a large volume"),
-    Claim("Data restore plan, 300 services", "data_planning", "300 services", "restore"),
-    Claim("Readiness, 300 services", "data_planning", "300 services", "readiness"),
-    Claim("Planning of `backup_data`, 300 mixed services", "stack_planning", "300 services", "backup_data"),
-    Claim("Planning of `health`, 300 mixed services", "stack_planning", "300 services", "health"),
-    Claim("Planning of `restore_data`, 300 mixed services", "stack_planning", "300 services", "restore_data"),
-    Claim("Retention, 50,000 snapshots", "data_retention", "50,000 snapshots"),
-    Claim("Listing, 1,000 recovery points", "data_listing", "1,000 points"),
-    Claim(
-        "1 GB to a secondary repository, local disk",
-        "data_copy",
-        "swarm_data_copies",
-        "local",
-        note="listing, checking and reading back start restic many times, and each start derives its key",
-    ),
-    Claim("The same, 100 Mbit/s", "data_copy", "swarm_data_copies", "Mbit"),
-    Claim("Next transfer, 1 % changed", "data_copy", "second copy", "changed"),
     Claim("Upload through the relay to a directory", "data_relay", "relay", "upload"),
     Claim("Download from a host's own store", "data_relay", "relay", "download"),
     Claim("Download of another host's copy", "data_relay", "loan", "download"),
@@ -244,24 +165,6 @@ CLAIMS = (
     Claim("`backup_data`, 8 nodes", "data_nodes", THIS_BUILD, "next backup_data, 8"),
     Claim("`restore`, 1 node", "data_nodes", THIS_BUILD, "restore, 1"),
     Claim("`restore`, 8 nodes", "data_nodes", THIS_BUILD, "restore, 8"),
-    Claim("`move_data`, downtime, 1 GB", "data_move", "move_data", "downtime"),
-    Claim("The same by rsync script", "data_move", "rsync script", "downtime"),
-    Claim("The same by restic script", "data_move", "restic script", "downtime"),
-    Claim("`move_data`, total, 1 GB", "data_move", "move_data", "total"),
-    Claim("`move_data`, ten times the bytes", "data_move", "the whole", "time by bytes"),
-    Claim("`move_data`, ten times the files", "data_move", "the whole", "time by files"),
-    Claim("`move_data`, memory, 1 GB", "data_move", "the whole", "memory by bytes"),
-    Claim("`move_data`, memory, 100,000 files", "data_move", "the whole", "memory by files"),
-    Claim(
-        "Application check", "final_check", "added", "four nodes", note="the check runs one more module on every host"
-    ),
-    Claim(
-        "`maintain`, nine nodes",
-        "maintenance",
-        "maintain",
-        note="the playbook checks each engine after its start, and the applications before the next node",
-    ),
-    Claim("`swarm_info`, 2,000 services", "swarm_info", "swarm_info", "^2,000 "),
 )
 
 #: Where the time of every_playbook goes, as items of the page's list.
@@ -276,67 +179,33 @@ PLAYBOOK_NOTES = (
 
 #: What each benchmark measures. The docstring of its file has the details.
 METHODS = {
-    "downtime": "Time without API answers from a single manager.",
-    "api_gap": "Longest wait for `GET /nodes` on the other two managers.",
     "whole_backup": "Three managers, nearly empty. Baselines: a script with the same stop, copy and start, and a playbook "
     "that runs `tar` while the engine is stopped, and verifies nothing.",
-    "used_swarm": "Controller and modules, with three autolocked managers, a worker and three services. The log has entries of "
-    "1.7 kB: about 10,500 in 18 MB, and 37,000 in a full segment.",
-    "small_volumes": "The same swarm with volumes of at most 400 kB on the worker, and a directory with a generated password on "
-    "the controller. The backups are not the first. The download is a play with only that task.",
     "fleet": "One manager per swarm.",
     "many_swarms": "Controller CPU time with simulated hosts.",
     "memory": "Peak of the module, which decrypts the snapshot in pieces. In one piece, with PyNaCl's `SecretBox`, it was 2,062 MB.",
-    "verification": "CPU time at level `raft`, without `crc32c`.",
-    "raft_store": "CPU time to decrypt a snapshot of 120 MB.",
-    "first_write": "Two of three managers have lost power, with 400 kB of raft log. The survivor runs one task.",
+    "first_write": "Two of three managers have lost power, with 400 kB of raft log after the snapshot, if there is one. The survivor runs one task.",
     "every_playbook": "Three autolocked managers and two workers with four services. Each playbook has real work, which "
     "`benchmarks/tour.py` prepares. The large swarm has ten times the services and volumes, and the distant one 50 ms of "
     "round trip from the controller. Each swarm is measured in a run of its own. Single rounds vary by about 20 %; `health`, "
     "`recover_quorum`, `restore`, `restore_data` and `rotate_unlock_key` have five on the small swarm. A role takes as long as its playbook.",
     "recovery": "Until three managers are reachable, without autolock. Baseline: Docker's documented procedure as a "
     "script.",
-    "applications_answer": "The only manager is lost, and two workers survive. While the restore runs, the task on each node is "
-    "polled until it reaches the web servers on all three nodes by name. Baseline: a script that unpacks the "
-    "archive and starts the engine. An only manager needs no forced new cluster.",
     "outage": "Three autolocked managers and a worker with a small database, which is polled while the playbook runs. "
     "`restore` follows the loss of all hosts, and `recover_quorum` that of two managers. Docker's procedure "
     "cannot recover this swarm, so there is no baseline.",
-    "restore_anywhere": "One manager and a surviving worker.",
-    "repair": "A torn log on the only manager.",
     "data_stall": "Every commit changes the 1 GB file, so the pause must copy it. "
     "Longest gap between SQLite commits with the method `pause`; XFS has reflinks. For the uncached row, the "
     "database is evicted from the page cache every 20 ms. The disk is virtual, and fast; a disk that copies "
     "200 MB/s needs 5 s.",
     "data_time": "An idle database on one node, with a new repository on the controller. Baseline: restic scripts.",
-    "data_second_backup": "The module alone, on files of 20 KiB of which 1 % have changed, on an ext4 that is 70 % full. A busy "
-    "volume gets five files a second.",
-    "data_large": "The same for a busy volume, with files of 1 MB and of 200 bytes. Memory is that of the module, without "
-    "restic.",
-    "data_history": "Node and controller without Ansible, for a busy volume of 30,000 files, with retention in a directory. "
-    "The points between are synthetic, each with its own trees.",
+    "data_large": "The module alone, on a busy volume with files of 1 MB or of 200 bytes, of which 1 % have changed. "
+    "Memory is that of the module, without restic.",
     "data_volumes": "One node with idle volumes of 400 kB and a local image with 10 MB of its own, on S3 with 40 ms for each "
     "request. A download is the whole restore module without a cache. A night is `backup_data` without a prune, with two "
     "repositories of 30 mostly synthetic points, and the cache of the AWX example; AWX itself does not run. "
     "Plain restic has one repository, and neither checks nor retention.",
-    "data_repeat": "The playbook on one node with an unchanged SQLite database, without images.",
-    "data_late": "Until a small service of a lost swarm answers, beside a download of five minutes.",
-    "stack_planning": "Controller CPU time on simulated hosts, with jobs and broken services.",
-    "data_planning": "Controller CPU time.",
-    "data_retention": "Storing a point that expires all others but one.",
-    "data_listing": "Five volumes in each point, with an empty cache and without the start of Ansible.",
-    "data_copy": "The step of `backup_data` with its checks, into an empty repository. The link is restic's own limit, and "
-    "the change is in ten places of one file. The checks add a nearly constant time, so a faster disk raises "
-    "the ratio.",
     "data_nodes": "One manager, and a volume of 20 MB on each node. The repository is a directory. The backups are not the first.",
     "data_relay": "One file of 1 GB, without SSH. The 50 nodes are restic on the controller, each with one small volume; their "
     "CPU time is included, and that of Ansible is not. The second night also removes the first point.",
-    "data_move": "One file of random bytes over 100 Mbit/s. One percent of its pages change during the first pass, and one "
-    "at the stop. The rows for growth have no limit on the link. The data fits in the page cache. Memory is "
-    "that of the largest Python process, without rsync.",
-    "final_check": "Time added to an operation on four nodes.",
-    "maintenance": "Upgrade from Engine 26.1 to 28.5.",
-    "swarm_info": "5,000 tasks.",
-    "repeated_backups": "Cold backups on saturated CPUs, with downtimes on both sides of the heartbeat timeout.",
-    "repeated_restores": "Three lost managers with autolock, and a surviving worker that may reconnect late.",
 }

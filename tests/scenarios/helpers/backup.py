@@ -11,12 +11,10 @@ import json
 import os
 import re
 import shlex
-import time
 import uuid
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass, field
+from contextlib import contextmanager
 from pathlib import Path
 from threading import Event, Thread
 from typing import Any
@@ -316,43 +314,6 @@ def recorded(host: Host, script: str) -> Iterator[list[Json]]:
         finally:
             host.run(["touch", stop])
         records += [json.loads(line) for line in result().stdout.splitlines()]
-
-
-@dataclass
-class Gap:
-    """How long the management API of a manager gave no answer at most, in seconds."""
-
-    seconds: float = 0.0
-    answers: int = 0
-    last: float = field(default_factory=time.monotonic)
-
-    def note(self, *, answered: bool) -> None:
-        now = time.monotonic()
-        self.seconds = max(self.seconds, now - self.last)
-        if answered:
-            self.last = now
-            self.answers += 1
-
-
-@contextmanager
-def api_gaps(hosts: Sequence[Host]) -> Iterator[dict[str, Gap]]:
-    """Ask each of *hosts* for the node list every 0.1 s, and measure the longest time without an answer."""
-    gaps = {host.name: Gap() for host in hosts}
-
-    def watch(host: Host) -> Callable[[], None]:
-        def probe() -> None:
-            try:
-                answered = host.api("GET", "/nodes", timeout=60)[0] == 200
-            except OSError:
-                answered = False
-            gaps[host.name].note(answered=answered)
-
-        return probe
-
-    with ExitStack() as probes:
-        for host in hosts:
-            probes.enter_context(repeated(watch(host), interval=0.1))
-        yield gaps
 
 
 class SecretWatch:

@@ -1766,10 +1766,10 @@ releases:
           a service that is scaled to 0, has its data there, and could start elsewhere.
           Add the printed option, which moves the data first.'
         - '``drain_managers``, ``maintain``, ``remove_node``, ``move_data``, ``restore_data``,
-          ``bring_back``, ``bootstrap``, a rejoin, a cold ``backup`` and ``health_remedy``
-          refuse to replace a task that has written to an anonymous volume, and ``rebalance``
-          skips it. Mount a named volume there, or add the printed ``SERVICE:PATH``
-          to ``swarm_disposable_volumes``.'
+          ``bring_back``, ``bootstrap``, ``rejoin_manager``, ``move_manager``, a cold
+          ``backup`` and ``health_remedy`` refuse to replace a task that has written
+          to an anonymous volume, and ``rebalance`` skips it. Mount a named volume
+          there, or add the printed ``SERVICE:PATH`` to ``swarm_disposable_volumes``.'
         - '``health`` fails for a missing, old or incomplete backup, and checks the
           age of archives if ``swarm_copies`` or ``swarm_data_repository`` is set.
           If you back up less often than daily, raise ``health_data_hours``. The finding
@@ -1903,7 +1903,7 @@ releases:
         - backup, prepare - move archives and repositories from ``swarm_backup_former_passwords``
           to the current password.
         - health - report hung engines, unusable addresses, dead task processes, removed
-          secrets and configs, and services that have left their data.
+          secrets and configs, and services that have left their data, as errors.
         - restore, restore_data - a node with its own access to an object store downloads
           up to twelve small volumes at once.
         - swarm_accepted_findings - ``recovery_gap:SERVICE:NAME`` accepts one gap

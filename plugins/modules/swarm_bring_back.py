@@ -185,6 +185,8 @@ objects:
       description: Whether the service is a job that was between two runs, and runs as soon as it is started.
       type: bool
       version_added: 1.2.0
+    replaces_tasks: {description: Whether a reverted service gets new tasks., type: bool, version_added: 2.0.0}
+    mounted: {description: The targets of a service's named volumes and bind mounts., type: list, elements: str, version_added: 2.0.0}
     stops_first: {description: Whether all tasks of a service stop before the new ones start., type: bool}
     left_data:
       description: The volumes and paths that a reverted service no longer mounts. They keep their content.

@@ -53,36 +53,57 @@ def test_rebalance_gets_the_volumes_of_the_nodes_that_answer(tmp_path):
     assert (volumes[user.world.hosts["w1"]["node"]], silent in volumes) == ([], False)
 
 
-def reverting(*differences, service="db", rivals=()):
-    """Let the manager find a service that differs from its former version in these fields."""
+def reverting(service="db", rivals=(), **entry):
+    """Let the manager find a service that differs from its former version."""
 
     def change(call, answer):
-        answer["objects"] = [encode(ObjectOutcome("services", service, exists=True, differences=list(differences)))]
+        outcome = ObjectOutcome(
+            "services", service, exists=True, differences=["Env"], **{"replaces_tasks": True, **entry}
+        )
+        answer["objects"] = [encode(outcome)]
         answer["in_the_way"] = [encode(Rival(name, ["uses its port"])) for name in rivals]
 
     return changed_answers("swarm_bring_back", change)
 
 
 REVERT = {"bring_back": "service/db", "bring_back_at": "40", "bring_back_stop": "db", "bring_back_confirmed": True}
-ENVIRONMENT = "TaskTemplate.ContainerSpec.Env"
 
 
-@pytest.mark.parametrize("found", [{}, {"service": "web", "rivals": ["db"]}], ids=["reverted", "in the way"])
+@pytest.mark.parametrize(
+    "found",
+    [{}, {"mounted": ["/other"]}, {"service": "web", "rivals": ["db"]}],
+    ids=["reverted", "other mount", "rival"],
+)
 def test_a_revert_that_ends_the_task_is_refused(tmp_path, found):
     user = User(tmp_path)
-    with written_volume(user, "bring_back"), reverting(ENVIRONMENT, **found):
+    with written_volume(user, "bring_back"), reverting(**found):
         refusal(user, "bring_back", "add db:/files to swarm_disposable_volumes", **REVERT)
         assert not user.world.swarms[RED].get("brought_back")
         succeeds(user.run("bring_back", **REVERT, swarm_disposable_volumes="db:/files"))
 
 
 @pytest.mark.parametrize(
-    ("field", "service", "is_named"),
-    [("Labels.team", "db", False), (ENVIRONMENT, "web", False), ("TaskTemplate.ContainerSpec.Mounts", "db", True)],
+    ("found", "is_named"),
+    [({"replaces_tasks": False}, False), ({"service": "web"}, False), ({"mounted": ["/files"]}, True)],
     ids=["task stays", "other service", "its mount returns"],
 )
-def test_other_reverts_go_on(tmp_path, field, service, is_named):
+def test_other_reverts_go_on(tmp_path, found, is_named):
     user = User(tmp_path)
-    with written_volume(user, "bring_back"), reverting(field, service=service):
-        done = succeeds(user.run("bring_back", **REVERT))
-    assert ("of service db at /files will start empty" in done.output) is is_named
+    with written_volume(user, "bring_back"), reverting(**found):
+        output = " ".join(succeeds(user.run("bring_back", **REVERT)).output.split())
+    assert ("anonymous volume at /files will be deleted" in output) is is_named
+    assert "start empty" not in output
+
+
+def test_a_worker_that_has_lost_its_managers_is_brought_back(tmp_path):
+    user = User(tmp_path)
+
+    def pending(call, facts):
+        if call.host.get("strayed"):
+            facts["state"] = "pending"
+
+    with written_volume(user, "bring_nodes_back", host="w1"), changed_answers("swarm_info", pending):
+        user.world.hosts["w1"]["strayed"] = True
+        done = succeeds(user.run("bring_nodes_back"))
+    assert "at /files will start empty" in " ".join(done.output.split())
+    assert user.world.is_up(user.world.hosts["w1"]["node"])

@@ -49,3 +49,25 @@ def test_all_local_volumes_come_back_and_the_others_are_listed(lab_factory, play
             "unused",
             "own",
         ]
+
+
+def test_files_in_an_anonymous_volume_survive_a_restore_and_a_revert(lab_factory, playbook, tmp_path):
+    with lab_factory(1, 0) as lab:
+        site, host = Site(lab, playbook, tmp_path / "points"), lab.hosts["m1"]
+        markers.create(host, "wiki", "wiki", "--mount=target=/files")
+        identity = markers.tasks(lab, 1)["wiki.1"].identity
+        point = site.back_up()
+        host.docker("service", "update", "--quiet", "--no-resolve-image", "--env-add=BAD=1", "wiki")
+        task = markers.tasks(lab, 1)["wiki.1"]
+        host.docker("exec", task.container, "sh", "-c", "echo page > /files/page")
+        markers.overwrite(lab, task, "spoilt")
+
+        restore = ("restore_data", "restore_data=service/wiki", "restore_data_confirmed=true")
+        revert = ("bring_back", "bring_back=service/wiki", f"bring_back_at={point}", "bring_back_confirmed=true")
+        for command in (restore, revert):
+            refused = site.run(*command, check_rc=False)
+            assert "add wiki:/files to swarm_disposable_volumes" in " ".join(refused.stdout.split())
+            assert host.docker("exec", task.container, "cat", "/files/page").strip() == "page"
+
+        site.run(*restore, "swarm_disposable_volumes=wiki:/files")
+        assert markers.tasks(lab, 1)["wiki.1"].identity == identity

@@ -36,6 +36,8 @@ class ObjectOutcome(SwarmObject):
     was_failing: bool = False  #: whether the service did not work before either, and is not waited for
     runs_early: bool = False  #: whether it is a periodic job, which Swarm runs as soon as it has tasks
     left_data: list[str] = dataclasses.field(default_factory=list)  #: what it has written to, and no longer mounts
+    replaces_tasks: bool = False
+    mounted: list[str] = dataclasses.field(default_factory=list)  #: the targets of its named volumes and bind mounts
 
 
 @dataclasses.dataclass

@@ -218,6 +218,16 @@ class Impact:
         ]
         return dataclasses.replace(self, effects=tuple(effects))
 
+    def without_targets(self, targets: t.Mapping[str, t.Container[str]]) -> Impact:
+        """Return the impact without the anonymous volumes at these paths, which are given by service name."""
+        effects = []
+        for effect in self.effects:
+            omitted = targets.get(effect.service, ())
+            anonymous = tuple(target for target in effect.anonymous if target not in omitted)
+            lost = tuple(target for target in effect.lost if target not in omitted)
+            effects.append(dataclasses.replace(effect, anonymous=anonymous, lost=lost))
+        return dataclasses.replace(self, effects=tuple(effects))
+
     def lines(self) -> list[str]:
         """Describe the impact as lines of a plan. Services with the same outcome on a node share a line, and so do such nodes."""
         names: dict[tuple[str, str], list[str]] = collections.defaultdict(list)

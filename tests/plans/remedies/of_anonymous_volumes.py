@@ -34,20 +34,25 @@ OPERATIONS = {
 
 
 @contextlib.contextmanager
-def written_volume(user: User, playbook: str, *, is_cache: bool = False, labels: Json | None = None) -> Iterator[None]:
-    """Let the service db run on m1, with files in the volume of its image. Only for its own data does its named volume matter."""
+def written_volume(
+    user: User, playbook: str, *, host: str = "m1", is_cache: bool = False, labels: Json | None = None
+) -> Iterator[None]:
+    """Let the service db run on a host, with files in the volume of its image. Only for its own data does its named volume matter."""
     usual_swarm(user)
     disposable = {} if playbook.endswith("_data") else {"quorate.swarm.disposable": "db"}
-    add_database(user, "m1", labels={**disposable, **(labels or {})})
+    add_database(user, host, labels={**disposable, **(labels or {})})
     if playbook == "restore_data":
         repository = {"repository": f"local:{user.controller}/repository", "password": "secret", "initialize": True}
         user.inventory["swarm_data_repository"] = repository
         succeeds(user.run("backup_data"))
 
+    tasks: dict[str, Json] = {}  # only managers list them
+
     def add_volume(call: Call, facts: Json) -> None:
         workloads = facts.get("workloads")
-        if workloads and call.name == "m1":
-            own = [task for task in workloads["tasks"] if task["node_id"] == call.host["node"]]
+        tasks.update((task["id"], task) for task in (workloads or {}).get("tasks", ()))
+        if workloads and call.name == host:
+            own = [task for task in tasks.values() if task["node_id"] == call.host["node"]]
             volume = {"target": "/files", "is_cache": is_cache}
             workloads["anonymous_volumes"] = [{"task_id": task["id"], **volume} for task in own]
 

@@ -112,6 +112,10 @@ class BringBack:
         for change in changes:
             if change.entry.kind == "services":
                 self._plan_tasks(change)
+                change.entry.replaces_tasks = change.replaces_tasks
+                change.entry.mounted = [
+                    mount.get("Target", "") for mount in mounts_of(change.body) if mount.get("Source")
+                ]
         self._require_possible(changes)
         self._leave_out_restoring()
         entries = [*(change.entry for change in changes), *self._unchanged(changes)]

@@ -26,7 +26,7 @@ _MAKE_PASSWORD = " && ".join(
         "new=$(openssl rand -hex 24)",
         f"printf $new | ansible-vault encrypt_string --stdin-name {PASSWORD} --output {_VAULT}",
         "echo $new",
-        "echo Now give each run and timer the vault password",  # takes the full stop of the message
+        "echo Now add --ask-vault-pass, or name a vault_password_file in ansible.cfg",  # takes the full stop of the message
     ]
 )
 

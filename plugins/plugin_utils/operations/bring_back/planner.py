@@ -7,7 +7,6 @@ import dataclasses
 import typing as t
 
 from ....module_utils import say
-from ....module_utils.engine.services.creation import replaces_tasks
 from ....module_utils.engine.services.storage import TEMPLATE, LocalData
 from ....module_utils.errors import Refused
 from ....module_utils.parsing.text import unquoted
@@ -33,7 +32,6 @@ PLANNER = Planner(subject=Subject.of_managers("__swarm_info"))
 _SURVEYS = ["__swarm_surveyed", "__swarm_in_point"]
 #: The newest recovery point, or the end of an archive's log.
 _LATEST = "latest"
-_MOUNTS = "TaskTemplate.ContainerSpec.Mounts"
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -207,15 +205,24 @@ def ask(play: Play) -> Preview:
 def _check_anonymous_volumes(play: Play, found: BringBackResult) -> list[str]:
     """Name the anonymous volumes of the tasks that will end. Raises Refused if one has files that matter.
 
-    A service that gets its former mounts is not refused: such a volume is what it got in place of its data.
+    A path at which the service gets its data back is only named, because the volume there has hidden that data.
     """
-    reverted = [entry for entry in found.objects if entry.kind == "services" and replaces_tasks(entry.differences)]
-    ending = {*found.data_users, *(service.name for service in (*reverted, *found.in_the_way))}
-    remounted = {entry.name for entry in reverted if _MOUNTS in entry.differences}
+    reverted = {entry.name: entry.mounted for entry in found.objects if entry.replaces_tasks}
     swarm = recreation.only_swarm(play, _attempted(play))
     workloads = workloads_of(play, swarm.view, swarm.infos.values())
-    impact_of_stop(workloads, ending - remounted).require_no_loss(_attempted(play), prefix=SITE_PREFIX)
-    return impact_of_stop(workloads, ending).emptied_volumes()
+    impact = impact_of_stop(workloads, {*reverted, *found.data_users, *(rival.name for rival in found.in_the_way)})
+    lines = {
+        say.warning(
+            f"what service {effect.service} has written to the anonymous volume at {target} will be deleted with "
+            "its ended container. If you need that, copy it first"
+        )
+        for effect in impact.effects
+        for target in effect.lost
+        if target in reverted.get(effect.service, ())
+    }
+    impact = impact.without_targets(reverted)
+    impact.require_no_loss(_attempted(play), prefix=SITE_PREFIX)
+    return [*sorted(lines), *impact.emptied_volumes()]
 
 
 def _data_offer(play: Play, refusal: Outcome[BringBackResult]) -> list[str]:

@@ -9,9 +9,11 @@ import typing as t
 from ....module_utils import say
 from ....module_utils.results.send_back import SendBackResult
 from ....module_utils.workloads.data_location import Status
+from ....module_utils.workloads.impact import impact_of_stop
 from ....module_utils.workloads.overrides.placing_label import recorded_slots
 from ....module_utils.workloads.sending_back import ABANDONED, can_move_alone, why_unmovable
 from ...framework.planning.plan import Plan, Play
+from ...framework.planning.swarm_workloads import SITE_PREFIX
 from ...swarm.applications.data_advice import DataService, node_name
 from ...swarm.applications.observation import Observation
 
@@ -68,6 +70,10 @@ def _add_service(plan: SendBackPlan, service: DataService) -> None:
     wanted = recorded or {task.slot: task.home or task.node for task in service.tasks if task.home or task.node}
     if cause := _obstacle(service, occupied, wanted):
         plan.refused.append(say.text(t"Could not send {service.name} back. {cause}"))
+        return
+    impact = impact_of_stop(seen.workloads, [service.name])
+    if left and (refusal := impact.loss_refusal(f"send {service.name} back", prefix=SITE_PREFIX)):
+        plan.refused.append(str(refusal))
         return
     constraints = service.repinned()
     tasks = [TaskTarget(slot, node_id) for slot, node_id in sorted(wanted.items())]

@@ -220,7 +220,9 @@ def _add_reconnect(plan: WaitPlan, play: Play, host: str, view: HostInfo) -> boo
     if play.everybody()[host].state_directory.role != "worker":
         return False
     try:
-        holds, lines = joining.plan_restart(play, host, view, attempted=f"restart the engine of {host}")
+        holds, lines = joining.plan_restart(
+            play, host, view, attempted=f"restart the engine of {host}", is_cut_off=True
+        )
     except Refused as error:
         plan.lines.append(str(error))
         plan.refused[host] = str(error).rstrip(".")

@@ -50,6 +50,7 @@ def plan_join(
     address: str,
     attempted: str,
     removed: t.Sequence[NodeDocument] = (),
+    is_cut_off: bool = False,
 ) -> Join:
     """Plan how a host joins a swarm, or finishes a join that was interrupted.
 
@@ -62,6 +63,8 @@ def plan_join(
         address: The address to advertise; empty for that of its previous node.
         attempted: For the error.
         removed: Nodes that the swarm no longer lists, as swarm_info returned them. See predecessor().
+        is_cut_off: Whether the host has lost its managers. Swarm then replaces its tasks anyway, so no refusal would
+            save their anonymous volumes.
 
     Raises:
         Refused: The host could not join, or a task would start without its data.
@@ -96,7 +99,8 @@ def plan_join(
     if info.state == "inactive":  # it runs no task, listens on no published port, and has no overlay network
         lines += dataclasses.replace(impact.with_idle_nodes(replaces), ports=(), containers=()).lines()
     else:
-        impact.require_no_loss(attempted, prefix=SITE_PREFIX)
+        if not is_cut_off:
+            impact.require_no_loss(attempted, prefix=SITE_PREFIX)
         lines += _impact_lines(host, impact)
     lines += [*global_reruns(workloads, replaces), *reruns_after_removal(workloads, replaces)]
     places = [place for place in workloads.places if place.node.id in replaces]
@@ -110,13 +114,16 @@ def plan_join(
     return Join(step, _holds(workloads, impact), lines)
 
 
-def plan_restart(play: Play, host: str, view: HostInfo, *, attempted: str) -> tuple[list[HeldNode], list[str]]:
-    """Return the holds and the plan's lines for restarting a node's engine. Raises Refused if a task would lose its data."""
+def plan_restart(
+    play: Play, host: str, view: HostInfo, *, attempted: str, is_cut_off: bool = False
+) -> tuple[list[HeldNode], list[str]]:
+    """Return the holds and the plan's lines for restarting a node's engine. Raises Refused like plan_join()."""
     infos = play.everybody()
     workloads = workloads_of(play, view, infos.values())
     impact = impact_on_unparked(workloads, [infos[host].node_id], Event.RESTART)
     impact.require_data_stays(attempted, prefix=SITE_PREFIX)
-    impact.require_no_loss(attempted, prefix=SITE_PREFIX)
+    if not is_cut_off:
+        impact.require_no_loss(attempted, prefix=SITE_PREFIX)
     return _holds(workloads, impact), impact.lines()
 
 

@@ -123,6 +123,7 @@ def _add_join(plan: JoinsPlan, play: Play, candidate: _JoinCandidate, view: Host
             address=play.address_of(host),
             attempted=attempted,
             removed=play.options_for(BringNodesBackOptions).former,
+            is_cut_off=True,
         )
         join.step.merged = _merged_settings(play, candidate, view)
     except Refused as error:

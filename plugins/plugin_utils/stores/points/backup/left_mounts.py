@@ -59,7 +59,8 @@ class LeftMounts:
         if not self.is_certain and self.left[0].instead:  # no command: going back would undo a migration
             return f"Check that the application has its data, or else deploy the earlier version. {accept}"
         command = go_back_command(self.service, self.left[0].former.until)
-        return say.text(t"To go back, which keeps what it has written since: {command}. {accept}")
+        kept = ", which keeps what it has written since" if self.left[0].instead else ""
+        return say.text(t"To go back{kept}: {command}. {accept}")
 
 
 def go_back_command(service: str, at: str) -> str:

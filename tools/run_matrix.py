@@ -92,11 +92,7 @@ Not run: `ansible-builder` and Kubernetes.
 ## Engine 29
 
 Debian has no package of Engine 29, so the tests imitate its image store and minimum API version on 28.5.
-Release 1.3.0 has passed once on 29.7.2, built from source, with the containerd image store:
-backups, `verify_backup`, `health`, `restore` (also from 26.1), `restore_data`, `bring_back`,
-`recover_quorum`, `rotate_unlock_key`, `unlock`, `move_data`, and `maintain` with reboots.
-
-Not run on Engine 29: later releases, Docker's own packages, an upgrade by `maintain`, mixed engines, the routing mesh, and the other playbooks.
+This release has not run on Engine 29 itself.
 """
 
 

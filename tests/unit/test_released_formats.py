@@ -24,6 +24,7 @@ from ansible_collections.quorate.swarm.plugins.module_utils.workloads.node_rules
 )
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.parking_label import ParkedSlot, Parking
 from ansible_collections.quorate.swarm.plugins.module_utils.workloads.overrides.registry import original_spec
+from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.output.notification import FailureMarks
 from ansible_collections.quorate.swarm.tests.unit.configured_escrow import configured_escrow
 from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.operations.schedule.test_schedule import (
     DEFAULTS,
@@ -31,37 +32,49 @@ from ansible_collections.quorate.swarm.tests.unit.plugins.plugin_utils.operation
 )
 from ansible_collections.quorate.swarm.tests.unit.released_archives import RELEASED
 
-RECORDED = json.loads((RELEASED / "1.1.0/formats.json").read_text())
-LABELS = RECORDED["labels"]
 SINCE = "2026-12-25T07:00:00Z"
 
 
+def recorded_by(release):
+    return json.loads((RELEASED / release / "formats.json").read_text())
+
+
+@pytest.fixture(params=["1.1.0", "2.0.0"])
+def recorded(request):
+    return recorded_by(request.param)
+
+
 @pytest.fixture
-def root(tmp_path):
-    for name, text in RECORDED["files"].items():
+def labels(recorded):
+    return recorded["labels"]
+
+
+@pytest.fixture
+def root(recorded, tmp_path):
+    for name, text in recorded["files"].items():
         (tmp_path / name).write_text(text)
     return tmp_path
 
 
-@pytest.mark.parametrize("label", RECORDED["services"])
-def test_a_temporary_change_is_undone(label):
-    specs = RECORDED["services"][label]
+@pytest.mark.parametrize("label", recorded_by("1.1.0")["services"])
+def test_a_temporary_change_is_undone(recorded, label):
+    specs = recorded["services"][label]
     assert f"quorate.swarm.{label}" in specs["changed"]["Labels"]
     assert original_spec(specs["changed"]) == specs["original"]
 
 
-def test_a_parked_service_can_be_released():
+def test_a_parked_service_can_be_released(labels):
     slot = ParkedSlot(1, "standby", "task", "a", "w1", replaced=True)
-    assert Parking.of({"Labels": LABELS}) == Parking((slot,), True, ({"OS": "linux"},))
+    assert Parking.of({"Labels": labels}) == Parking((slot,), True, ({"OS": "linux"},))
 
 
-def test_the_labels_of_maintenance():
-    assert MaintenanceRecord.of(LABELS) == MaintenanceRecord("manager", "active", SINCE, "run")
-    assert LastMaintenance.of(LABELS) == LastMaintenance(SINCE, 75, "engine 28.5")
+def test_the_labels_of_maintenance(labels):
+    assert MaintenanceRecord.of(labels) == MaintenanceRecord("manager", "active", SINCE, "run")
+    assert LastMaintenance.of(labels) == LastMaintenance(SINCE, 75, "engine 28.5")
 
 
-def test_the_usual_settings_are_put_back():
-    spec = {"Labels": LABELS, "Raft": {"SnapshotInterval": 1}}
+def test_the_usual_settings_are_put_back(labels):
+    spec = {"Labels": labels, "Raft": {"SnapshotInterval": 1}}
     put_back(
         SimpleNamespace(swarm=lambda: {"Spec": spec}, update_swarm=lambda change, attempted: spec.update(change(spec)))
     )
@@ -97,7 +110,16 @@ def test_the_escrow(root):
     assert [(each.cluster_id, each.key) for each in escrow.entries()] == [("b" * 25, "SWMKEY-1-" + "A" * 43)]
 
 
-def test_a_schedule_is_written_again_unchanged():
+def test_a_schedule_is_written_again_unchanged(recorded):
     options = {**DEFAULTS, "playbook": "quorate.swarm.backup_data", "inventory": True}
-    step = planned(**options, timer=True, installed="".join(RECORDED["schedule"].values())).steps["m1"]
-    assert {unit.path: unit.text for unit in step.units} == RECORDED["schedule"]
+    step = planned(**options, timer=True, installed="".join(recorded["schedule"].values())).steps["m1"]
+    assert {unit.path: unit.text for unit in step.units} == recorded["schedule"]
+
+
+def test_the_marks_of_failed_runs(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    for name in recorded_by("2.0.0")["state"]:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).touch()
+    marks = FailureMarks("backup_data", ["/srv/inventory"])
+    assert marks.has_any(["m1"]) and not marks.has_any(["m2"])

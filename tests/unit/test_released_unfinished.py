@@ -32,7 +32,7 @@ from ansible_collections.quorate.swarm.tests.unit.fake_volumes import VolumeEngi
 from ansible_collections.quorate.swarm.tests.unit.released_archives import RELEASED
 
 
-@pytest.fixture(scope="module", params=["1.1.0", "1.3.0", "1.4.0", "1.5.0"])
+@pytest.fixture(scope="module", params=["1.1.0", "1.3.0", "1.4.0", "1.5.0", "2.0.0"])
 def states(request):
     return json.loads(gzip.decompress((RELEASED / request.param / "unfinished.json.gz").read_bytes()))
 

@@ -127,7 +127,7 @@ def decrypt_with_identity(encrypted: Path, target: Path, identity: str) -> None:
         key = Path(identity).expanduser()
         copy = f"{key}.open"
         opening = say.command(t"install -m 600 {key} {copy} && ssh-keygen -p -N '' -f {copy}")
-        remedy = t"Use a copy of the key without the passphrase, and delete that afterwards. For an SSH key: {opening}"
+        remedy = "Use a copy of the key without the passphrase, and delete that afterwards. For an SSH key: " + opening
         raise CopyFailed(attempted, f"{identity} has a passphrase, for which Ansible cannot ask", remedy)
     if done.returncode and any(words in done.stderr for words in _DAMAGE):
         cause = t"it is damaged or cut short ({say.quoted(done.stderr.splitlines()[0])})"

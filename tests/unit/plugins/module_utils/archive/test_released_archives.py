@@ -12,7 +12,7 @@ from ansible_collections.quorate.swarm.tests.unit.released_archives import objec
 
 
 @pytest.mark.parametrize("kind", ["plain", "autolocked"])
-@pytest.mark.parametrize("release", ["1396835", "8abcfec", "1.1.0"])
+@pytest.mark.parametrize("release", ["1396835", "8abcfec", "1.1.0", "2.0.0"])
 def test_archive_has_what_docker_reported(release, kind, run_module, monkeypatch):
     archive = released_archive(release, kind)
     monkeypatch.setattr("time.time", lambda: archive.recorded)

@@ -44,7 +44,6 @@ def tasks(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return file
 
 
-@pytest.mark.recovery
 def test_managers_reboot_first_and_every_node_keeps_its_availability(
     lab_factory: LabFactory, playbook: RunPlaybook, tasks: Path
 ) -> None:

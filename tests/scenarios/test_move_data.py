@@ -86,7 +86,6 @@ def python(host, directory, script):
     return host.run(["env", "-C", directory, "python3", "-"], input=script).stdout
 
 
-@pytest.mark.recovery
 def test_one_command_empties_and_removes_a_worker_under_writes(lab, playbook, tmp_path):
     manager, repository = lab.host("m1"), Repository(str(tmp_path / "repository"))
     lab.host("m1").docker("node", "update", "--availability=pause", "m1")

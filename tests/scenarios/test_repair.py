@@ -198,7 +198,6 @@ def test_a_worker_that_cannot_be_repaired_joins_again_as_advised(lab_factory, pl
         application.check(new_nodes=("w1",))
 
 
-@pytest.mark.recovery
 def test_the_first_run_changes_nothing_and_a_third_finds_nothing(lab_factory, playbook):
     with lab_factory(1, 0, autolock=True) as lab:
         m1 = lab.hosts["m1"]

@@ -137,7 +137,7 @@ def scenarios(arguments: Sequence[str] = ()) -> Outcome:
 
 
 def recoveries() -> Outcome:
-    """Restore, quorum recovery, unlocking, repair, maintenance, a move, a short soak and two accidents on real hosts."""
+    """Restore, quorum recovery, unlocking, a short soak and two accidents on real hosts."""
     arguments = [*FILES_TOGETHER, "-m", "recovery and not alone", *REAL_HOSTS]
     return quiet_run("recoveries", arguments, PACK_ONCE)
 

@@ -11,7 +11,7 @@ import re
 import pytest
 from cases import RED
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 NOTIFY = {"name": "Configure", "debug": {"msg": "configured"}, "changed_when": True, "notify": "restart docker"}
 HANDLER = {"name": "restart docker", "debug": {"msg": "handled on {{ inventory_hostname }}"}}

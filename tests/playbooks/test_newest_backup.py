@@ -14,7 +14,7 @@ import shutil
 import pytest
 from cases import BLUE, RED
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 MANAGERS = ["m1", "m2", "m3"]
 OLD = "20200101T000000Z"

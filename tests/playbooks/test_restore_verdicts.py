@@ -10,7 +10,7 @@ import time
 import pytest
 from cases import KEY, RED
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.thorough
 
 ROTATION = "Will rotate the unlock key"
 SAVE = "again, outside the controller"

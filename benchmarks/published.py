@@ -72,6 +72,13 @@ CLAIMS = (
         note="the state is copied while the engine is stopped, and that stop waits for the task's grace period of 10 s",
     ),
     Claim(
+        "`recover_quorum`, the first case in a swarm without a snapshot",
+        "first_write",
+        "recover_quorum",
+        "no snapshot",
+        note="its raft store is not edited, so it waits for the same election as Docker",
+    ),
+    Claim(
         "`restore`, three managers lost",
         "recovery",
         "restore",

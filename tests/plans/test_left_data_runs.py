@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from cases import KEY
 from interpreter import Run
+from remedies.changed_answers import changed_answers
 from test_plans import Site
 
 
@@ -42,6 +43,21 @@ def test_a_named_service_is_sent_back(world, check, host):
     run = Run(world, "bring_nodes_back", {"bring_nodes_back_send_back": "db"}, check=check)
     assert not run.failures and any("Will stop db.1 on m2" in line for line in run.lines)
     assert world.swarms["blue"]["databases"]["db"] == world.hosts[host]["node"]
+
+
+@pytest.mark.parametrize(("disposable", "host"), [([], "m2"), (["db:/files"], "w1")])
+def test_a_task_with_files_in_an_anonymous_volume_returns_only_if_they_may_be_lost(world, disposable, host):
+    def add_volume(call, facts):
+        if (workloads := facts.get("workloads")) and call.name == "m2":
+            own = [task for task in workloads["tasks"] if task["node_id"] == call.host["node"]]
+            volume = {"target": "/files", "is_cache": False}
+            workloads["anonymous_volumes"] = [{"task_id": task["id"], **volume} for task in own]
+
+    options = {"bring_nodes_back_send_back": "db", "swarm_disposable_volumes": disposable}
+    with changed_answers("swarm_info", add_volume):
+        run = Run(world, "bring_nodes_back", options)
+    assert world.swarms["blue"]["databases"]["db"] == world.hosts[host]["node"]
+    assert ("add db:/files to swarm_disposable_volumes" in run.failures.get("m1", "")) is not bool(disposable)
 
 
 def test_the_run_fails_if_the_task_cannot_return(world):

@@ -12,8 +12,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible.plugins.filter.core import to_bool
-from jinja2 import Environment
 
 from ansible_collections.quorate.swarm.plugins.plugin_utils.framework.settings.specs import INCLUDED_ROLES, spec_of
 from ansible_collections.quorate.swarm.tests.unit.documented import parse_yaml
@@ -112,31 +110,6 @@ def tasks_of(content: Any) -> Iterator[dict[str, Any]]:
             yield from tasks_of(task.get(part, ()))
 
 
-def refusals_of(role: str) -> list[str]:
-    """The conditions on which a role refuses to go on because it is not confirmed."""
-    name = f"{role}_confirmed"
-    conditions = []
-    for path in sorted((COLLECTION / "roles" / role / "tasks").glob("*.yml")):
-        for task in tasks_of(parse_yaml(path.read_text(encoding="utf-8"))):
-            if name in task.get("ansible.builtin.fail", {}).get("msg", ""):
-                when = task["when"] if isinstance(task["when"], list) else [task["when"]]
-                conditions += [condition for condition in when if name in condition]
-    return conditions
-
-
-@pytest.mark.parametrize("role", [role for role in ROLES if refusals_of(role)])
-@pytest.mark.parametrize(
-    ("said", "refused"),
-    [(False, True), ("false", True), ("False", True), ("no", True), (True, False), ("true", False), ("yes", False)],
-)
-def test_a_confirmation_counts_as_it_is_meant(role: str, said: Any, refused: bool) -> None:
-    """The command line gives text (-e NAME_confirmed=false), and every text that is not empty is true for Jinja."""
-    (condition,) = refusals_of(role)
-    environment = Environment(autoescape=True)
-    environment.filters["bool"] = to_bool
-    assert environment.compile_expression(condition)(lookup=lambda plugin, name: said) is refused
-
-
 def expressions_of(content: Any, condition: bool = False) -> Iterator[str]:
     """The conditions in some tasks, and the expressions in their templates."""
     if isinstance(content, dict):
@@ -153,7 +126,7 @@ def expressions_of(content: Any, condition: bool = False) -> Iterator[str]:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_yes_and_no_count_as_they_are_meant(role: str) -> None:
-    """As above, for all options that are true or false; as a condition, Ansible refuses text altogether."""
+    """The command line gives text (-e NAME=false). For Jinja all text is true, and as a condition Ansible refuses it."""
     flags = "|".join(name for name, option in options_of(role).items() if option["type"] == "bool")
     unclear = [
         expression

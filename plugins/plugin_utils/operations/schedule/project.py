@@ -73,7 +73,7 @@ class VerificationPlan(Plan):
         Another schedule replaces it only if that runs the same Ansible, because a former one may no longer start.
         """
         name = f"{options.name}-verification"
-        others = [schedule for schedule in installed if schedule.name != name]
+        others = [schedule for schedule in installed if schedule.name not in (options.name, name)]
         alike = [schedule.name for schedule in others if schedule.program == options.program]
         source = ["-e", json.dumps({"swarm_data_use_copy": secondary})]
         return cls(

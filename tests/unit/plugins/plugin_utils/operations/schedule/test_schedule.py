@@ -364,3 +364,13 @@ def test_another_verification_counts_only_if_it_runs_the_same_ansible(program, i
     assert plan.is_wanted is not is_trusted
     (line,) = plan.lines
     assert ("weekly already verifies" if is_trusted else "schedule_name=weekly") in line
+
+
+@pytest.mark.parametrize("program", ["/new/ansible-playbook", "/old/ansible-playbook"])
+@pytest.mark.parametrize("playbook", ["", "quorate.swarm.verify_backup"])
+def test_the_verification_that_the_run_has_replaced_does_not_count(program, playbook):
+    command = f"flock --close --timeout 3600 /lock {program} -i /inventory quorate.swarm.verify_backup"
+    installed = installed_schedules(f"/etc/systemd/system/weekly.service:ExecStart=/usr/bin/{command}")
+    options = ScheduleOptions(name="weekly", playbook=playbook, program="/new/ansible-playbook")
+    plan = VerificationPlan.of(options, installed, by_cron=False, secondary="")
+    assert (plan.lines, plan.is_wanted) == ([], not playbook)

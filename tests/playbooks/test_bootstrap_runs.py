@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import pytest
 from cases import RED
 from simulated_site import Site
 
 
+@pytest.mark.slow
 def test_a_run_for_a_new_manager_alone_creates_no_second_swarm(site: Site) -> None:
     site.world.add_swarm(RED, ["m1", "m2", "m3"])
     site.world.add_host("m4")

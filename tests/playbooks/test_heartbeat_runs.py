@@ -61,6 +61,7 @@ def test_a_backup_reports_once_and_never_shows_the_url(swarm: Site, monitor: Fak
     assert TOKEN not in run.output + (swarm.world.folder / "results").read_text()
 
 
+@pytest.mark.slow
 def test_a_failure_goes_only_to_the_failure_url(swarm: Site, monitor: FakeMonitor) -> None:
     paths = [f"/ping/{TOKEN}?state=complete", f"/ping/{TOKEN}?state=fail"]
     swarm.variables["swarm_heartbeat_url"] = monitor.base + paths[0]
@@ -70,6 +71,7 @@ def test_a_failure_goes_only_to_the_failure_url(swarm: Site, monitor: FakeMonito
     assert not any(TOKEN in run.output for run in runs)
 
 
+@pytest.mark.slow
 def test_a_backup_of_the_state_does_not_renew_the_heartbeat_of_the_data(swarm: Site, monitor: FakeMonitor) -> None:
     set_in_inventory(swarm, "m2", monitor.healthchecks)
     swarm.variables["swarm_data_repository"] = "/srv/data"
@@ -78,6 +80,7 @@ def test_a_backup_of_the_state_does_not_renew_the_heartbeat_of_the_data(swarm: S
     assert monitor.states == ["log", "up"]
 
 
+@pytest.mark.slow
 def test_a_refusal_is_reported_with_its_reason(swarm: Site, monitor: FakeMonitor) -> None:
     run = swarm.play("backup", swarm_heartbeat_url=monitor.kuma, **REFUSED)
     assert (run.status, monitor.states) == (2, ["down"]), run.output

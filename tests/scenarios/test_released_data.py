@@ -54,7 +54,8 @@ def restore_options(expected):
 
 
 @pytest.mark.parametrize(
-    ("release", "incomplete"), [("1.0.0", 0), ("1.1.0", 1), ("1.2.0", 1), ("1.3.0", 1), ("1.4.0", 1), ("1.5.0", 1)]
+    ("release", "incomplete"),
+    [("1.0.0", 0), ("1.1.0", 1), ("1.2.0", 1), ("1.3.0", 1), ("1.4.0", 1), ("1.5.0", 1), ("2.0.0", 1)],
 )
 def test_swarm_and_data_come_back_and_are_backed_up_again(lab_factory, playbook, tmp_path, release, incomplete):
     expected = json.loads((RELEASED / release / "data/expected.json").read_text())

@@ -42,10 +42,8 @@ def with_password(password="secret", **variables):
     return Settings({"groups": {"all": []}, "swarm_backup_password": password, **variables}, lambda value: value)
 
 
-def as_a_node(repository, address=None):
-    return DataRepository(
-        {"repository": None, **repository.node_options(VOLUMES, address or repository.address(VOLUMES))}
-    )
+def as_a_node(repository, address=None, store=VOLUMES):
+    return DataRepository({"repository": None, **repository.node_options(store, address or repository.address(store))})
 
 
 def recorded_tree(point, source, expected=EXPECTED):

@@ -308,6 +308,7 @@ def test_the_date_outlasts_the_points_that_have_recorded_it(swarm):
         "kept-copies-review-3.json",
         "released/1.4.0/kept-copies.json",
         "released/1.5.0/kept-copies.json",
+        "released/2.0.0/kept-copies.json",
     ],
 )
 def test_recorded_kept_copies_keep_their_dates(swarm, name):

@@ -30,7 +30,7 @@ from ansible_collections.quorate.swarm.tests.unit.tree_listing import tree_of
 pytestmark = needs("restic")
 
 
-@pytest.fixture(scope="module", params=["1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0"])
+@pytest.fixture(scope="module", params=["1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0", "2.0.0"])
 def release(request):
     return request.param
 
@@ -61,7 +61,7 @@ def fields_of(value, path=()):
 
 def restored_tree(catalog, point, source, directory):
     (copy,) = [each for each in point.copies if each.source == source]
-    as_a_node(catalog.repository).restore_tree(copy.snapshot, directory)
+    as_a_node(catalog.repository, store=copy.store).restore_tree(copy.snapshot, directory)
     return tree_of(directory / copy.entry)
 
 
@@ -71,10 +71,10 @@ def test_each_point_is_listed_with_its_state_and_series(listed, expected):
     assert found == [(incomplete, False, "all"), (narrow, True, "hourly24"), (whole, True, "all")]
 
 
-def test_no_field_of_a_manifest_is_lost(catalog, listed):
+def test_no_field_of_a_manifest_is_lost(catalog, listed, release):
     for each in listed:
         stored = json.loads(catalog.repository.restic("points").read(["dump", each.snapshot, "/manifest.json"]))
-        assert stored["version"] == 2
+        assert stored["version"] == (3 if release == "2.0.0" else 2)
         assert not fields_of(stored) - fields_of(encode(catalog.read(each)))
 
 
@@ -97,11 +97,11 @@ def test_the_verification_is_remembered(catalog, expected):
 
 
 def test_reading_continues_with_the_next_part(catalog, release, tmp_path, monkeypatch):
-    """The recorded runs have read the parts 1, 4, 1, 1 and 1 of 7."""
+    """The recorded runs have read the parts 1, 4, 1, 1, 1 and 2 of 7."""
     monkeypatch.delattr("secrets.randbelow")  # which would choose a part if there were no record
     assert (
         read_next_part(catalog.repository, 7, tmp_path, check_mode=True).part
-        == {"1.1.0": 2, "1.2.0": 5, "1.3.0": 2, "1.4.0": 2, "1.5.0": 2}[release]
+        == {"1.1.0": 2, "1.2.0": 5, "1.3.0": 2, "1.4.0": 2, "1.5.0": 2, "2.0.0": 3}[release]
     )
 
 
@@ -115,7 +115,7 @@ def test_the_copy_has_its_own_series_and_the_same_content(release, expected, tmp
     assert catalog.extract_archive(only, point.archive, tmp_path).name.startswith(f"swarm_{expected['cluster_id']}_")
 
 
-@pytest.mark.parametrize("release", ["1.3.0", "1.4.0", "1.5.0"], indirect=True)
+@pytest.mark.parametrize("release", ["1.3.0", "1.4.0", "1.5.0", "2.0.0"], indirect=True)
 def test_the_copy_from_before_a_volume_was_emptied_is_kept(catalog, listed, expected):
     whole = min(expected["points"])
     newest = catalog.read(listed[0])
@@ -133,7 +133,9 @@ def test_its_date_outlasts_the_removal_of_all_later_points(tmp_path):
     assert before.replace(", and for as long as it is empty", "") in only.kept
 
 
-@pytest.mark.parametrize(("version", "last_day"), [("1.4.0", "2027-04-02"), ("1.5.0", "2027-04-05")])
+@pytest.mark.parametrize(
+    ("version", "last_day"), [("1.4.0", "2027-04-02"), ("1.5.0", "2027-04-05"), ("2.0.0", "2027-04-10")]
+)
 def test_an_amendment_has_the_date_that_a_removed_point_printed(tmp_path, version, last_day):
     (only,) = read_overview(unpacked(tmp_path, version, "amended"), inspect=3).points
     (kept,) = (text for text in only.kept if "inbox" in text)

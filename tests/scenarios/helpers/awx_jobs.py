@@ -14,6 +14,7 @@ import json
 import shutil
 import subprocess
 import sys
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -62,7 +63,7 @@ class Awx:
     """
 
     def __init__(self, controller: Controller, folder: Path, example: Path = EXAMPLE) -> None:
-        self.controller, self._folder = controller, folder
+        self.controller = controller
         self.project = Path(shutil.copytree(example, folder / "project"))
         self.escrow = controller.named("credentials")["Docker Swarm escrow"]
         self.launched: set[str] = set()
@@ -134,7 +135,8 @@ class Awx:
 
     def _run(self, template: Json, variables: Json, limit: str) -> Job:
         self.launched.add(template["name"])
-        private = self._folder / "job"
+        # As short as AWX's own. Ansible's socket below it would exceed the limit of 107 bytes in pytest's directories.
+        private = Path(tempfile.mkdtemp(prefix="awx_"))
         try:
             self._prepare(private, template, variables)
             before = sorted((private / "project").rglob("*"))

@@ -29,6 +29,9 @@ def test_the_printed_docker_commands_work(lab_factory, playbook, tmp_path):
         def slots():
             return sorted(re.findall(r"queue\.(\d)", host.docker("ps", "--format={{.Names}}")))
 
+        def is_restart_pending():
+            return "Ready" in host.docker("service", "ps", "--format={{.DesiredState}}", "queue")
+
         create(host, "db", SERVER, where=HERE)
         create(host, "old", SERVER, volume="old", where=HERE)
         create(host, "import", "echo import >>/data/runs", "--mode=replicated-job", where=HERE)
@@ -38,8 +41,9 @@ def test_the_printed_docker_commands_work(lab_factory, playbook, tmp_path):
         site.run("backup_data")
         host.docker("service", "rm", "old")
         host.docker("kill", host.docker("ps", "--quiet", "--filter=name=queue.1"))
-        wait_until(lambda: "Failed" in host.docker("service", "ps", "queue"))
+        wait_until(lambda: "Failed" in host.docker("service", "ps", "queue") and is_restart_pending())
         host.docker("service", "scale", "--detach", "queue=1")
+        wait_until(lambda: not is_restart_pending())  # or Swarm may handle both updates in one pass
         host.docker("service", "update", "--detach", "--label-add=seen=yes", "queue")  # Swarm drops the failed task
         wait_until(lambda: slots() == ["2"] and "queue.1" not in host.docker("service", "ps", "queue"))
 

@@ -69,7 +69,7 @@ def test_the_directory_of_a_volume_was_deleted(site):
     host.run(f"rm -r {VOLUMES}/db")
     markers.overwrite(site.lab, before["web.1"], "second-night")
     incomplete = site.run("backup_data", check_rc=False)
-    assert incomplete.rc == 2 and "restore_data=volume/db" in incomplete.stdout
+    assert incomplete.rc == 2 and "restore_data=service/db" in incomplete.stdout
     markers.overwrite(site.lab, before["web.1"], "spoiled")
 
     site.run("restore_data", "restore_data=service/db,service/web", CONFIRMED)

@@ -304,5 +304,5 @@ def test_restore_where_all_engines_are_down(
 
     lab.hosts["m1"].run(["rm", NOTE])
     variables = {"restore_data": "service/notes", "restore_data_confirmed": True}
-    playbook(lab, "restore_data", variables, project=project, inventory=places, env={"HOME": str(project.parent)})
+    playbook(lab, "restore_data", variables, project=project, inventory=places, env=user_environment(project))
     assert lab.hosts["m1"].run(["cat", NOTE]).stdout == "a note"

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from cases import KEY
 from interpreter import Run
-from remedies.changed_answers import changed_answers
+from remedies.of_anonymous_volumes import files_in_anonymous_volumes
 from test_plans import Site
 
 
@@ -47,14 +47,8 @@ def test_a_named_service_is_sent_back(world, check, host):
 
 @pytest.mark.parametrize(("disposable", "host"), [([], "m2"), (["db:/files"], "w1")])
 def test_a_task_with_files_in_an_anonymous_volume_returns_only_if_they_may_be_lost(world, disposable, host):
-    def add_volume(call, facts):
-        if (workloads := facts.get("workloads")) and call.name == "m2":
-            own = [task for task in workloads["tasks"] if task["node_id"] == call.host["node"]]
-            volume = {"target": "/files", "is_cache": False}
-            workloads["anonymous_volumes"] = [{"task_id": task["id"], **volume} for task in own]
-
     options = {"bring_nodes_back_send_back": "db", "swarm_disposable_volumes": disposable}
-    with changed_answers("swarm_info", add_volume):
+    with files_in_anonymous_volumes("m2"):
         run = Run(world, "bring_nodes_back", options)
     assert world.swarms["blue"]["databases"]["db"] == world.hosts[host]["node"]
     assert ("add db:/files to swarm_disposable_volumes" in run.failures.get("m1", "")) is not bool(disposable)

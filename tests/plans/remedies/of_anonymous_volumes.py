@@ -33,6 +33,21 @@ OPERATIONS = {
 }
 
 
+def files_in_anonymous_volumes(host: str, *, is_cache: bool = False) -> contextlib.AbstractContextManager[None]:
+    """Let a host report that each of its tasks has written to an anonymous volume at /files."""
+    tasks: dict[str, Json] = {}  # only managers list them
+
+    def add_volume(call: Call, facts: Json) -> None:
+        workloads = facts.get("workloads")
+        tasks.update((task["id"], task) for task in (workloads or {}).get("tasks", ()))
+        if workloads and call.name == host:
+            own = [task for task in tasks.values() if task["node_id"] == call.host["node"]]
+            volume = {"target": "/files", "is_cache": is_cache}
+            workloads["anonymous_volumes"] = [{"task_id": task["id"], **volume} for task in own]
+
+    return changed_answers("swarm_info", add_volume)
+
+
 @contextlib.contextmanager
 def written_volume(
     user: User, playbook: str, *, host: str = "m1", is_cache: bool = False, labels: Json | None = None
@@ -46,17 +61,7 @@ def written_volume(
         user.inventory["swarm_data_repository"] = repository
         succeeds(user.run("backup_data"))
 
-    tasks: dict[str, Json] = {}  # only managers list them
-
-    def add_volume(call: Call, facts: Json) -> None:
-        workloads = facts.get("workloads")
-        tasks.update((task["id"], task) for task in (workloads or {}).get("tasks", ()))
-        if workloads and call.name == host:
-            own = [task for task in tasks.values() if task["node_id"] == call.host["node"]]
-            volume = {"target": "/files", "is_cache": is_cache}
-            workloads["anonymous_volumes"] = [{"task_id": task["id"], **volume} for task in own]
-
-    with changed_answers("swarm_info", add_volume):
+    with files_in_anonymous_volumes(host, is_cache=is_cache):
         yield
 
 

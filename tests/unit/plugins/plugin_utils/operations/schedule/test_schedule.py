@@ -355,12 +355,15 @@ def test_a_cron_job_is_removed_from_the_crontab_that_has_it(monkeypatch, state, 
     assert planned(phase=module.project, state=state, installed=installed).user == user
 
 
+def weekly_verification(program):
+    command = f"flock --close --timeout 3600 /lock {program} -i /inventory quorate.swarm.verify_backup"
+    return installed_schedules(f"/etc/systemd/system/weekly.service:ExecStart=/usr/bin/{command}")
+
+
 @pytest.mark.parametrize(("program", "is_trusted"), [("/new/ansible-playbook", True), ("/old/ansible-playbook", False)])
 def test_another_verification_counts_only_if_it_runs_the_same_ansible(program, is_trusted):
-    command = f"flock --close --timeout 3600 /lock {program} -i /inventory quorate.swarm.verify_backup"
-    installed = installed_schedules(f"/etc/systemd/system/weekly.service:ExecStart=/usr/bin/{command}")
     options = ScheduleOptions(name="nightly", program="/new/ansible-playbook")
-    plan = VerificationPlan.of(options, installed, by_cron=False, secondary="")
+    plan = VerificationPlan.of(options, weekly_verification(program), by_cron=False, secondary="")
     assert plan.is_wanted is not is_trusted
     (line,) = plan.lines
     assert ("weekly already verifies" if is_trusted else "schedule_name=weekly") in line
@@ -369,8 +372,6 @@ def test_another_verification_counts_only_if_it_runs_the_same_ansible(program, i
 @pytest.mark.parametrize("program", ["/new/ansible-playbook", "/old/ansible-playbook"])
 @pytest.mark.parametrize("playbook", ["", "quorate.swarm.verify_backup"])
 def test_the_verification_that_the_run_has_replaced_does_not_count(program, playbook):
-    command = f"flock --close --timeout 3600 /lock {program} -i /inventory quorate.swarm.verify_backup"
-    installed = installed_schedules(f"/etc/systemd/system/weekly.service:ExecStart=/usr/bin/{command}")
     options = ScheduleOptions(name="weekly", playbook=playbook, program="/new/ansible-playbook")
-    plan = VerificationPlan.of(options, installed, by_cron=False, secondary="")
+    plan = VerificationPlan.of(options, weekly_verification(program), by_cron=False, secondary="")
     assert (plan.lines, plan.is_wanted) == ([], not playbook)

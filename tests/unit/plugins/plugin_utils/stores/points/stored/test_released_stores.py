@@ -10,12 +10,11 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.swarm.plugins.module_utils.data.store.repository import DataRepository
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.access.stores import store_for
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.catalog import Catalog
 from ansible_collections.quorate.swarm.plugins.plugin_utils.stores.points.stored.stores import recorded_stores
 from ansible_collections.quorate.swarm.tests.unit.programs import needs
-from ansible_collections.quorate.swarm.tests.unit.released_repository import RELEASED, unpacked
+from ansible_collections.quorate.swarm.tests.unit.released_repository import RELEASED, as_a_node, unpacked
 
 pytestmark = needs("restic")
 
@@ -48,8 +47,7 @@ def test_each_volume_comes_back_from_the_store_of_its_host(catalog, listed, name
     assert point.version == 3
     hosts, found = {store: host for host, store in STORES.items()}, {}
     for copy in point.copies:
-        options = repository.node_options(copy.store, repository.address(copy.store))
-        store, dump = DataRepository({"repository": None, **options}), io.BytesIO()
+        store, dump = as_a_node(repository, store=copy.store), io.BytesIO()
         if copy.method == "dump":
             store.restore_stream(copy.snapshot, dump)
         else:

@@ -99,10 +99,10 @@ def text_of(run: AnsibleRun) -> str:
     return " ".join(run.readable().split())
 
 
-def assert_moved(site: Site, playbook: RunPlaybook) -> None:
+def assert_moved(site: Site, playbook: RunPlaybook, *, is_restored: bool = False) -> None:
     m1, w1 = site.manager, site.worker
     wait_until_healthy(m1)
-    assert identity(m1) == site.before
+    assert identity(m1) == (with_new_tokens(site.before) if is_restored else site.before)
     assert {name: node_id(site.lab.host(name)) for name in site.node_ids} == site.node_ids
     assert OLD not in json.dumps([ask(m1, "GET", "/nodes"), local(m1), local(w1)])
     assert w1.docker("exec", container(w1, "db"), "cat", "/data/table").strip() == "rows"
@@ -152,7 +152,7 @@ def test_restore_in_another_subnet(site: Site, playbook: RunPlaybook) -> None:
             what="the module",
         )
     playbook(site.lab, "restore", variables, inventory=inventory)
-    assert_moved(site, playbook)
+    assert_moved(site, playbook, is_restored=True)
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@
 
 import collections
 import re
+import shlex
 import textwrap
 import typing as t
 
@@ -48,6 +49,13 @@ def _comment(text: str, indent: str = "# ") -> list[str]:
         break_long_words=False,
         break_on_hyphens=False,
     )
+
+
+def _option(name: str, value: str) -> str:
+    """Write a variable as an option -e. Ansible renders it only if it is a Template."""
+    if isinstance(value, Template):
+        return "-e " + shlex.quote("{" + entry(name, value) + "}")
+    return say.options({name: value})
 
 
 def _readiness_part(readiness: Readiness) -> t.Iterator[str]:
@@ -184,4 +192,4 @@ class _SheetPage:
             return reading["swarm_archive_on"] == "localhost" and "swarm_backup_directory" in reading
 
         for reading in sorted(self._site.archives, key=is_on_controller):
-            yield say.options({"swarm_archive": "latest", **reading})
+            yield " ".join(_option(name, value) for name, value in {"swarm_archive": "latest", **reading}.items())

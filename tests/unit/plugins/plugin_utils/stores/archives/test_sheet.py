@@ -91,6 +91,13 @@ def test_the_commands_read_what_outlives_the_controller(tmp_path):
     assert "swarm_archive_on=store -e swarm_backup_directory=/srv/far -e swarm_archive_age_identity=" in runs[-1]
 
 
+def test_ansible_renders_the_option_that_names_a_repository_of_archives(tmp_path):
+    inventory, runs = pasted(sheet_of(swarm_copies=[{"repository": "s3:host/bucket", "password": "p"}]), tmp_path)
+    (option,) = re.findall(r"-e (\{.*\}) -e", runs[-1])
+    assert yaml.load(option, Loader) == {"swarm_archive_restic": "{{ archives1 }}"}
+    assert inventory["all"]["vars"]["archives1"]["repository"] == "s3:host/bucket"
+
+
 def test_the_backup_password_is_named_once_and_only_if_a_destination_has_it(tmp_path):
     sheet = sheet_of(swarm_copies=["/srv/a", "/srv/b", {"repository": "s3:host/c"}], swarm_backup_password="HIDDEN")
     variables = pasted(sheet, tmp_path)[0]["all"]["vars"]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 from contextlib import contextmanager
 
@@ -150,7 +151,8 @@ def test_a_worker_is_added_brought_back_and_removed(swarm, playbook, tmp_path):
     removed = playbook(lab, "remove_node", {"remove_node_node": "w2", "remove_node_confirmed": True}, groups=groups)
     assert "w2: exporter (global) will stop here" in text_of(removed)
     lab.rm("w2")
-    swarm.check()
+    digest = hashlib.sha256(b"w2").hexdigest()[:8]
+    swarm.check(ignore=[f"swarm/Spec/Labels/quorate.swarm.repository.removed.{digest}.*"])
 
 
 def test_move_manager(swarm, playbook, tmp_path):

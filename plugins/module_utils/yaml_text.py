@@ -11,10 +11,18 @@ import shlex
 import typing as t
 
 
+class Template(str):
+    """Text of our own that Ansible is meant to render."""
+
+    @classmethod
+    def of(cls, variable: str) -> Template:
+        return cls(f"{{{{ {variable} }}}}")
+
+
 def yaml_value(value: object) -> str:
-    """Write a value as one line of YAML that Ansible does not render. It is JSON, because nodes have no PyYAML."""
+    """Write a value as one line of YAML that Ansible renders only if it is a Template. It is JSON, because nodes have no PyYAML."""
     text = json.dumps(value, ensure_ascii=False)
-    return f"!unsafe {text}" if re.search(r"\{[{%#]", text) else text
+    return f"!unsafe {text}" if re.search(r"\{[{%#]", text) and not isinstance(value, Template) else text
 
 
 def flow(variables: t.Mapping[str, object]) -> str:

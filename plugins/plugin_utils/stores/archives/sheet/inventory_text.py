@@ -9,13 +9,7 @@ import typing as t
 import yaml
 from ansible.utils.vars import transform_to_native_types
 
-
-class Template(str):
-    """Text of our own that Ansible is meant to render."""
-
-    @classmethod
-    def of(cls, variable: str) -> Template:
-        return cls(f"{{{{ {variable} }}}}")
+from .....module_utils.yaml_text import Template
 
 
 class _Dumper(yaml.SafeDumper):

@@ -5,7 +5,6 @@
 
 import collections
 import re
-import shlex
 import textwrap
 import typing as t
 
@@ -15,13 +14,14 @@ from .....module_utils import say
 from .....module_utils.encoding import Json
 from .....module_utils.host.id_ranges import NOT_REMAPPED, setup_for
 from .....module_utils.version import COLLECTION_VERSION
+from .....module_utils.yaml_text import Template
 from ....framework.output.plan_display import printable
 from ....framework.planning.decoding import decode
 from ....framework.settings.resolver import Settings
 from ...points.point.readiness import Readiness
 from ...points.readiness.wording import gap_text, headline
 from .facts import SheetNode, SwarmFacts
-from .inventory_text import Template, block, entry
+from .inventory_text import block, entry
 from .site import Secret, Site
 
 _WIDTH = 110
@@ -49,13 +49,6 @@ def _comment(text: str, indent: str = "# ") -> list[str]:
         break_long_words=False,
         break_on_hyphens=False,
     )
-
-
-def _option(name: str, value: str) -> str:
-    """Write a variable as an option -e. Ansible renders it only if it is a Template."""
-    if isinstance(value, Template):
-        return "-e " + shlex.quote("{" + entry(name, value) + "}")
-    return say.options({name: value})
 
 
 def _readiness_part(readiness: Readiness) -> t.Iterator[str]:
@@ -192,4 +185,4 @@ class _SheetPage:
             return reading["swarm_archive_on"] == "localhost" and "swarm_backup_directory" in reading
 
         for reading in sorted(self._site.archives, key=is_on_controller):
-            yield " ".join(_option(name, value) for name, value in {"swarm_archive": "latest", **reading}.items())
+            yield say.options({"swarm_archive": "latest", **reading})

@@ -15,13 +15,13 @@ from .....module_utils.errors import SwarmError
 from .....module_utils.parsing.destinations import public_address, shares_password
 from .....module_utils.parsing.lists import parse_list
 from .....module_utils.parsing.paths import parse_path
+from .....module_utils.yaml_text import Template
 from ....framework.runtime.execution_environment import is_execution_environment
 from ....framework.settings.backup_password import PASSWORD
 from ....framework.settings.resolver import DECLARATIONS, Settings
 from ...points.access.repositories import COPIES, copies_of, main_repository
 from ...points.access.repository import MAIN, Repository
 from ..copies import is_encrypted, parse_copy_entry
-from .inventory_text import Template
 
 #: The only variables of a backend whose values are printed.
 _PUBLIC = re.compile(r"AWS_(DEFAULT_)?REGION|OS_REGION_NAME|RCLONE_CONFIG_\w+_(TYPE|PROVIDER|REGION)")

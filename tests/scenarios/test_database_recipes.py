@@ -76,7 +76,7 @@ def site(host, playbook, tmp_path):
     yield Site(host, playbook, tmp_path)
     host.run("docker service ls --quiet | xargs docker service rm")
     wait_until(lambda: not host.docker("ps", "--all", "--quiet"), timeout=120, what="no containers")
-    host.run("docker volume ls --quiet | xargs docker volume rm")  # the next test would back them up
+    host.run("docker volume ls --quiet | xargs docker volume rm --force")  # the next test would back them up
 
 
 def assert_round_trip(site, services, volumes):

@@ -165,6 +165,7 @@ def test_what_cannot_be_repaired_is_left_alone_and_the_named_restore_works(lab_f
         assert run.rc != 0 and entries(state(m1)) == before
         command = re.search(r"ansible-playbook -i .*? quorate\.swarm\.restore (.*?=true)", " ".join(run.stdout.split()))
         playbook(lab, "restore", args=[*command[1].split(), "-e", "restore_confirmed=true"])
+        application.identity = with_new_tokens(application.identity)
         application.check()
 
 

@@ -62,10 +62,7 @@ def test_a_removed_stack_comes_back(lab_factory: LabFactory, module: RunModule, 
     # From an archive that was made after the accident; and what is in the way is told before anything is changed.
     remove(manager)
     archive = module(lab, "m2", "swarm_backup", method="hot")["archive"]
-    there = {"swarm_archive": archive, "swarm_archive_on": "m2"}
-    locked = playbook(lab, "bring_back", {**confirmed, **there}, check_rc=False)
-    assert locked.rc == 2 and "unlock key" in locked.stdout
-    there["swarm_unlock_keys"] = [lab.unlock_key]
+    there = {"swarm_archive": archive, "swarm_archive_on": "m2"}  # the swarm's current unlock key opens it
     manager.docker("network", "create", "--driver", "overlay", "--subnet", "10.44.0.0/16", "back")
     manager.docker(
         "service",

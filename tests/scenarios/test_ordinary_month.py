@@ -94,10 +94,11 @@ def site(lab_factory, tmp_path_factory):
             "ANSIBLE_PYTHON_INTERPRETER": "auto_silent",
             "ANSIBLE_PIPELINING": "1",
         }
-        data_settings = re.findall(r"(?ms)^```ini\n(.*?)^```", README.read_text())[-1]
+        repository = re.search(r"(?m)^swarm_data_repository: (\S+)", README.read_text())[1]
+        settings = [f"swarm_data_repository={repository}", f"swarm_backup_password={BACKUP_PASSWORD}"]
         manager, *workers = HOSTS
         lines = ["[swarm_managers]", manager, "[swarm_workers]", *workers, "[all:vars]"]
-        (home / "inventory").write_text("\n".join([*lines, data_settings, f"swarm_backup_password={BACKUP_PASSWORD}"]))
+        (home / "inventory").write_text("\n".join([*lines, *settings]))
         yield Site(OrdinaryStacks(lab), home, env)
 
 

@@ -198,6 +198,11 @@ def test_an_archive_from_before_renew_trust_with_a_rebooted_worker(lab_factory, 
         events = module(lab, "m1", "swarm_history", objects=["cluster"], since=before)["events"]
         assert {"root_ca", "join_tokens.manager"} <= {field for event in events for field in event["changes"]}
         (newer,) = module(lab, "m1", "swarm_backup_info", newest=1, level="raft", at=before)["archives"]
+        assert "Use an older archive" in newer["problem"]  # the new raft key does not open the older log
+        before = now()
+        manager.docker("swarm", "ca", "--rotate", "--quiet")
+        module(lab, "m1", "swarm_backup", method="hot")
+        (newer,) = module(lab, "m1", "swarm_backup_info", newest=1, level="raft", at=before)["archives"]
         assert "the root CA was rotated after that point" in newer["problem"]
         lab.rm("m1")
         lab.hosts["w1"].reboot()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, the quorate.swarm contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A bootstrap that sees only some of the managers."""
+"""Which hosts a bootstrap makes managers."""
 
 from __future__ import annotations
 
@@ -21,3 +21,16 @@ def test_a_run_for_a_new_manager_alone_creates_no_second_swarm(site: Site) -> No
     run = site.play("bootstrap", "--limit=m1,m4")
     assert run.status == 0, run.output
     assert site.world.role("m4") == "manager"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("count", "roles"), [(0, ["worker"] * 3), (3, ["manager", "manager", "worker"])])
+def test_workers_become_managers_only_to_reach_the_requested_number(site: Site, count, roles) -> None:
+    workers = ("w1", "w2", "w3")
+    site.world.add_host("m1")
+    for name in workers:
+        site.world.add_host(name, group="swarm_workers")
+    run = site.play("bootstrap", bootstrap_manager_count=count)
+    assert run.status == 0, run.output
+    assert [site.world.role(name) for name in workers] == roles
+    assert ("To do: move w1, w2 to the managers' group" in " ".join(run.output.split())) == bool(count)

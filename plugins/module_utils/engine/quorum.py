@@ -214,7 +214,7 @@ def odd_reasons(managers: int) -> Reasons:
     if managers % 2 == 0:
         yield Reason(
             "even_managers",
-            f"{managers} managers survive the loss of {fault_tolerance(managers)}, as {fewer} do",
+            f"{managers} managers tolerate no more failures than {fewer}",
             f"Add one (promote a worker) or demote one, for {managers + 1} or {fewer}",
         )
 

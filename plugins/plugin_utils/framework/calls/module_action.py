@@ -117,8 +117,11 @@ class ModuleAction(PrivateAction):
         has_keys = options.get("unlock_keys") and (
             is_ours or not self._task.args.keys() & {"unlock_key", "unlock_keys"}
         )
-        has_token = is_ours and options.get("join_token") and options.get("state") == "manager"
-        if not (has_keys or has_token) or not listed_workers.is_distrusted(Settings.of(self, task_vars), host):
+        settings = Settings.of(self, task_vars)
+        # bootstrap makes a worker a manager only if bootstrap_manager_count asks for that.
+        is_guarded = is_ours and "bootstrap" not in settings.roles
+        has_token = is_guarded and options.get("join_token") and options.get("state") == "manager"
+        if not (has_keys or has_token) or not listed_workers.is_distrusted(settings, host):
             return self._send(options, task_vars)
         if has_token:
             raise Refused(f"join {host} as a manager", "it is in the workers' group", listed_workers.REMEDY)

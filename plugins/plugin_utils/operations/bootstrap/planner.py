@@ -149,6 +149,11 @@ def report(play: Play) -> Plan:
         lines=_layout_lines(end, play.shared.swarm_zone_label) + join_lines, failures=failures + join_failures
     )
     result.verdict = [" ".join(_outcome(play, planned, members, end, has_failed=bool(result.failures)))]
+    listed = play.members("swarm_managers_group")
+    if promoted := [host for host in planned.managers if host in members and host not in listed]:
+        result.closing_warnings.append(
+            to_do(f"move {abridged(promoted)} to the managers' group. Only its hosts are backed up and unlocked.")
+        )
     escrow = play.shared.swarm_escrow_file
     if planned.is_new and escrow and play.options_for(BootstrapOptions).autolock:
         result.closing_warnings.append(

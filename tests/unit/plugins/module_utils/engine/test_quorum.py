@@ -187,7 +187,7 @@ def test_odd(count: int, odd: bool) -> None:
 
 def test_even_managers_are_explained() -> None:
     (reason,) = odd_reasons(4)
-    assert reason.message == "4 managers survive the loss of 1, as 3 do"
+    assert reason.message == "4 managers tolerate no more failures than 3"
     assert reason.remedy == "Add one (promote a worker) or demote one, for 5 or 3"
 
 

@@ -208,7 +208,7 @@ def test_the_layout_is_judged() -> None:
     answer = report(end, {"m1": end, "m2": info("m2")})
     assert answer.failures == []
     assert answer.lines[0] == "2 of 2 managers reachable, 0 may fail"
-    assert "2 managers survive the loss of 0, as 1 do" in answer.lines[1]
+    assert "2 managers tolerate no more failures than 1" in answer.lines[1]
 
 
 def test_hosts_that_have_not_joined_are_told_with_the_cause() -> None:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import subprocess
 from datetime import datetime, timedelta
@@ -13,6 +14,7 @@ from pathlib import Path
 from helpers import databases
 from helpers.backup import create_service
 from helpers.data import HOST_STORES, Repository, failure_of, typed
+from helpers.watch import BACKUP_PASSWORD
 
 from quorate_lab.process import wait_until
 
@@ -107,9 +109,9 @@ def test_lost_packs_are_repaired_by_the_printed_commands(lab_factory, playbook, 
             max(repository.glob(f"{HOST_STORES}/data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
 
         def repair(run) -> None:
-            subprocess.run(
-                ["sh", "-c", re.search("RESTIC_PASSWORD=.+ rebuild-index --no-cache", run.readable())[0]], check=True
-            )
+            assert "Export the repository's password as PASSWORD" in words(run)
+            command = re.search("RESTIC_PASSWORD=.+ rebuild-index --no-cache", run.readable())[0]
+            subprocess.run(["sh", "-c", command], env={**os.environ, "PASSWORD": BACKUP_PASSWORD}, check=True)
 
         lose_pack(main)
         said = failure_of(playbook(lab, "backup_data", site, check_rc=False))

@@ -258,7 +258,8 @@ def test_a_restore_starts_exited_servers_and_restarts_clients_that_gave_up(lab_f
         assert "seed had exited with status 0, and will not be started" in restored.stdout
         assert "8 services checked" in restored.stdout
         assert set(re.findall(r"(?:WARNING|FAILED) (\w+_\w+) \((.+?)\)", restored.stdout)) == {
-            ("service_below_replicas", "seed")
+            ("service_below_replicas", "seed"),
+            ("service_purpose_unclear", "migrate"),
         }
         assert "--force seed" in restored.stdout and lines(worker, "seed") == ["run"]
         assert (running(manager), running(worker)) == (["agent", "api", "api", "db", "web"], ["app", "cache"])

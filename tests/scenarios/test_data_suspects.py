@@ -59,8 +59,8 @@ def test_an_emptied_volume_and_a_crashed_database(lab_factory, playbook, tmp_pat
         for dummy in range(3):
             m1.run("docker kill $(docker ps -qf name=^slow)")
             wait_until(lambda: m1.docker("ps", "-qf", "name=^slow"), timeout=60, what="the next task")
-        run = playbook(lab, "backup_data", site, check_rc=False)
-        assert "slow returns with older data" in failure_of(run)
+        # Once its task has run for a while, slow counts as working, and its older dump as a gap.
+        run = playbook(lab, "backup_data", {**site, "swarm_accepted_findings": ["recovery_gap:slow:slow"]})
         assert announced_as_kept(run, "photos") == {good.id}
         assert "The files of volume slow are copied instead of a dump" in words(run)
         loss = main.points()[-1]

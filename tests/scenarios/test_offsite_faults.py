@@ -175,6 +175,7 @@ def passes(name, bucket, directory, newest, programs, paths, is_direct):
     return True
 
 
+@pytest.mark.alone  # it runs about a hundred restic processes at once
 @pytest.mark.timeout(3600)
 @pytest.mark.parametrize("programs", PATIENCE)
 @pytest.mark.parametrize("is_direct", [False, True], ids=["relayed", "direct"])

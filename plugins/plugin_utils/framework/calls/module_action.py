@@ -117,13 +117,12 @@ class ModuleAction(PrivateAction):
         has_keys = options.get("unlock_keys") and (
             is_ours or not self._task.args.keys() & {"unlock_key", "unlock_keys"}
         )
-        settings = Settings.of(self, task_vars)
+        has_token = is_ours and options.get("join_token") and options.get("state") == "manager"
         # bootstrap makes a worker a manager only if bootstrap_manager_count asks for that.
-        is_guarded = is_ours and "bootstrap" not in settings.roles
-        has_token = is_guarded and options.get("join_token") and options.get("state") == "manager"
-        if not (has_keys or has_token) or not listed_workers.is_distrusted(settings, host):
+        guards_token = has_token and "bootstrap" not in Settings.of(self, task_vars).roles
+        if not (has_keys or guards_token) or not listed_workers.is_distrusted(Settings.of(self, task_vars), host):
             return self._send(options, task_vars)
-        if has_token:
+        if guards_token:
             raise Refused(f"join {host} as a manager", "it is in the workers' group", listed_workers.REMEDY)
         result = self._send({**options, "unlock_keys": []}, task_vars)
         if result.get("error") == WrongKey.kind:

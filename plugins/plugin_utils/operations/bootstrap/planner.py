@@ -152,7 +152,7 @@ def report(play: Play) -> Plan:
     listed = play.members("swarm_managers_group")
     if promoted := [host for host in planned.managers if host in members and host not in listed]:
         result.closing_warnings.append(
-            to_do(f"move {abridged(promoted)} to the managers' group. Only its hosts are backed up and unlocked.")
+            to_do(f"move {abridged(promoted)} to the managers' group. Other hosts get no unlock key.")
         )
     escrow = play.shared.swarm_escrow_file
     if planned.is_new and escrow and play.options_for(BootstrapOptions).autolock:

@@ -344,6 +344,13 @@ def test_shrunk_data_gets_one_warning(warnings: str, expected: list[int]) -> Non
     assert numbers(promises.warns_once("inbox", runs[:2], runs[2], runs[3:])) == expected
 
 
+def test_the_warning_about_an_empty_backup_neither_repeats_nor_replaces_that_about_a_loss() -> None:
+    empty = "WARNING: the backup of inbox has no files. If that is as intended, add empty_backup:mail"
+    quiet, loss, still_empty = (Run("backup_data", 0, output) for output in ("", "WARNING: inbox", empty))
+    assert not numbers(promises.warns_once("inbox", [quiet], loss, [still_empty]))
+    assert numbers(promises.warns_once("inbox", [quiet], still_empty, [])) == [4]
+
+
 @pytest.mark.parametrize(
     ("output", "expected"),
     [

@@ -378,8 +378,9 @@ def warns_once(source: str, earlier: Sequence[Run], first: Run, later: Sequence[
     """The backup *first* has found this data shrunk, or its service failing. An *earlier* one may have had a reason to warn of it."""
 
     def warns(run: Run) -> bool:
-        """The remedy for other data may name this data too."""
-        return any(_mentions(line.partition("ansible-playbook")[0], source) for line in run.complaints)
+        """The remedy for other data may name this data too. That a running service has no files is said for as long as it is true."""
+        losses = (line.partition("ansible-playbook")[0] for line in run.complaints if "empty_backup:" not in line)
+        return any(_mentions(line, source) for line in losses)
 
     if not any(map(warns, [*earlier, first])):
         yield Violation(4, f"no warning says that {source} may have been lost")

@@ -435,6 +435,7 @@ class Session:
             world.members |= set(request.joins)
             if request.moves:
                 world.follow_move(request.moves)
+                world.pin_named_jobs(run.complaints, request.variables.get("move_data_target"))
             self.report(_lasting(lambda: self._outcome(run, request, before, was_deployed=was_deployed)))
         self._judge_jobs(run, request, before)
         written = [each for each in world.ledger.acknowledged() - before.acknowledged if each.service in request.moves]

@@ -142,6 +142,12 @@ class World:
             for pin, node in re.findall(r"node\.(id|hostname) ?== ?(\w+)", " ".join(constraints)):
                 self.redefine(name, pin=pin, homes=(hostnames.get(node, node),))
 
+    def pin_named_jobs(self, warnings: Iterable[str], target: object) -> None:
+        """Pin the jobs to the target of a move in their stack files, if a warning asks for that."""
+        for name in re.findall(r"job (\S+) mounts this data too", "\n".join(warnings)):
+            if target:
+                self.redefine(name, pin="hostname", homes=(str(target),))
+
     def problems(self, patience: float = 0) -> list[Problem]:
         """The problems that are left after at most *patience* seconds."""
         found: list[Problem] = []

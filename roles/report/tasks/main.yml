@@ -38,7 +38,8 @@
     src: "page.{{ __report_file[1] }}.j2"
     dest: "{{ __report_placed.directory }}/quorate-swarm.{{ __report_file[1] }}"
     mode: "0644"
-  loop: "{{ range(__report_plan.pages | length) | product(['html', 'md']) | map('list') | list }}"
+  # A skipped role has no pages, and Ansible reads delegate_to before the role's condition.
+  loop: "{{ range(__report_plan.pages | default([]) | length) | product(['html', 'md']) | map('list') | list }}"
   loop_control:
     loop_var: __report_file
     label: "{{ __report_file[1] }}"

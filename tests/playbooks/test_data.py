@@ -72,7 +72,8 @@ def test_the_plan_names_the_data_and_changes_nothing(site: Site, playbook, begin
 def test_the_plan_finds_a_missing_snapshot_before_any_change(site: Site, playbook, begin) -> None:
     case = begin(site)
     (lost,) = (each["id"] for each in data_snapshots(site) if each["files"]["content"] == "orders")
-    (site.controller / f"repository/volumes/{lost}.json").unlink()
+    (file,) = site.controller.glob(f"repository/volumes*/{lost}.json")
+    file.unlink()
     before = site.everything()
     run = site.play(playbook, f"{playbook}_confirmed=no", **case.options)
     assert run.status != 0 and "WARNING: w1: volume db of db cannot be restored" in run.output, run.output

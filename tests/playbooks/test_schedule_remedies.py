@@ -43,6 +43,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (folder / "ansible_collections/quorate").mkdir(parents=True)
     (folder / "ansible_collections/quorate/swarm").symlink_to(Path(__file__).parents[2])
     host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+    host["swarm_backup_password"] = "the password of the backups"
     (folder / "hosts.yml").write_text(json.dumps({"swarm_managers": {"hosts": {"m1": host}}}))
     (folder / "password").write_text("sesame")
     (folder / "settings.yml").write_text("backup_method: hot")

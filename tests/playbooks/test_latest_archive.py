@@ -84,7 +84,7 @@ def test_a_rerun_of_renew_trust_makes_the_copy_that_has_failed(site, shared):
     assert site.play("renew_trust", *options).status != 0
     destination.unlink()
     run = site.play("renew_trust", *options)
-    assert run.status == 0 and list(destination.glob("*.tar.gz")), run.output
+    assert run.status == 0 and list(destination.glob("*.tar.gz.age")), run.output
 
 
 def test_an_archive_of_a_new_swarm_does_not_hide_the_lost_one(site):

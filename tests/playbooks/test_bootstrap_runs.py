@@ -34,3 +34,15 @@ def test_workers_become_managers_only_to_reach_the_requested_number(site: Site, 
     assert run.status == 0, run.output
     assert [site.world.role(name) for name in workers] == roles
     assert ("To do: move w1, w2 to the managers' group" in " ".join(run.output.split())) == bool(count)
+
+
+@pytest.mark.slow
+def test_no_worker_replaces_a_manager_that_the_run_leaves_out(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+    for name in ("w1", "w2"):
+        site.world.add_host(name, group="swarm_workers")
+    run = site.play("bootstrap", "--limit=m1,w1,w2", bootstrap_manager_count=3)
+    assert run.status != 0 and "the run leaves out the managers m2, m3" in " ".join(run.output.split()), run.output
+    run = site.play("bootstrap", bootstrap_manager_count=3)
+    assert run.status == 0, run.output
+    assert [site.world.role(name) for name in ("w1", "w2")] == ["worker"] * 2

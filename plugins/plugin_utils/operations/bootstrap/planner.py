@@ -79,8 +79,7 @@ def plan(play: Play) -> BootstrapPlan:
     clusters = {infos[host].cluster_id for host in hosts if infos[host].state == "manager"}
     existing = swarms.api_host(infos, clusters.pop()) if len(clusters) == 1 else None
     problems = [*_problems(play, hosts), *selection.problems]
-    if not existing:
-        problems += _limit_problems(play)
+    problems += _count_problems(play, existing, selection.managers) if existing else _limit_problems(play)
     if problems:
         raise Refused("bootstrap the swarm", say.join("; ", problems), "Nothing was changed")
 
@@ -214,6 +213,18 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
     if play.options_for(BootstrapOptions).autolock and (refusal := play.escrow_refusal):
         yield say.text(
             t"bootstrap_autolock is set, but swarm_escrow_file would not keep the key: {refusal.cause}. {refusal.remedy}"
+        )
+
+
+def _count_problems(play: Play, existing: str, chosen: t.Iterable[str]) -> t.Iterator[str]:
+    """Yield a reason if workers were chosen to reach a number of managers that was counted without some of them."""
+    listed = play.members("swarm_managers_group")
+    in_run = {info.node_id for info in play.infos.values()}
+    absent = sorted(node.hostname for node in quorum.managers_of(play.infos[existing].nodes) if node.id not in in_run)
+    if absent and any(host not in listed and play.infos[host].state != "manager" for host in chosen):
+        yield (
+            f"the run leaves out the managers {abridged(absent)}, and would promote workers to reach "
+            "bootstrap_manager_count; include all managers, and remove lost ones with remove_node"
         )
 
 

@@ -20,7 +20,7 @@ from simulated_site import Run, Site
 VOLATILE = {
     "TIME": r"\d{4}-?\d\d-?\d\d[T ]\d\d:?\d\d(:?\d\d)?(\.\d+)?Z?|\b[12]\d{9}(\.\d+)?\b",
     "AGE": r"\b\d+\.\d (hours|days)\b|(less than )?\b\d+ minutes\b",
-    "TEMPORARY": r"(ansible-(tmp|local)-|\.?quorate-swarm[-.](?!html|md))[^/\"' ]+|(?<=_original_basename = ).*",
+    "TEMPORARY": r"(ansible-(tmp|local)-|\.?quorate-swarm[-.](?!html|md))[^/\"' ]+(/tmp\w{8}\b)?|(?<=_original_basename = ).*",
     "HASH": r"(?<!uk1:)\b[0-9a-f]{24,64}\b",  # the fingerprints of unlock keys stay
     "PROCESS": r"\bprocess \d+|\b[0-9a-f]{16}-\d+",
 }

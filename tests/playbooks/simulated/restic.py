@@ -29,7 +29,7 @@ class Restic:
     def with_timeout(self, seconds):
         return self
 
-    def prepare(self, *, initialize, check_mode, probe):
+    def prepare(self, *, initialize, check_mode, probe=()):
         if (self.folder / "key").exists() or not initialize:
             self.snapshots()
             return False

@@ -1870,6 +1870,8 @@ releases:
           host has its archives, and delete the stray directory.
         - backup_data - refuse new data that cannot fit before anything is paused,
           and do not fail if a service is removed meanwhile.
+        - bootstrap - promote no worker in place of a manager that ``--limit`` leaves
+          out.
         - bring_back - never start a second writer on a volume or bind mount. ``bring_back_stop``
           stops the service that is in the way.
         - drain_managers, rebalance - move no task to a manager that is drained next,

@@ -64,6 +64,13 @@ def autolock_without_escrow(user: User, words: str) -> None:
     assert f"To do: save {escrow}" in done.output
 
 
+tested_by(
+    "tests/playbooks/test_bootstrap_runs.py::test_no_worker_replaces_a_manager_that_the_run_leaves_out",
+    BOOTSTRAP,
+    "include all managers",
+)
+
+
 @remedy("plugin_utils/operations/bootstrap/manager_selection.py", "add address_dynamic to")
 def leased_address(user: User, words: str) -> None:
     user.world.add_host("m1")

@@ -37,6 +37,7 @@ def empty_answers():
         for entry_point in yaml_load(path.read_text())["argument_specs"].values():
             names.update(entry_point["options"])
     names -= {"backup_keep", "report_title", "swarm_archive_on", "swarm_zone_label"}  # empty has a meaning for these
+    names -= {"swarm_backup_password"}  # it has no default
     return dict(zip(sorted(names), itertools.cycle([None, ""])))
 
 

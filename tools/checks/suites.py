@@ -89,8 +89,9 @@ def thorough_plans() -> Outcome:
 
 
 def playbooks_with_all_forks() -> Outcome:
-    """All tests of the playbooks, with a process for each task as in a real run."""
-    return _pytest("playbooks-with-all-forks", VENV, "tests/playbooks", variables={})
+    """The playbook tests of "make check", with a process for each task as in a real run."""
+    arguments = ("--dist=worksteal", "-m", "not thorough", "tests/playbooks")
+    return _pytest("playbooks-with-all-forks", VENV, *arguments, variables={})
 
 
 def _simulations(name: str, *arguments: str) -> Outcome:

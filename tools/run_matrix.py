@@ -18,6 +18,7 @@ when no cell of this run failed.
 from __future__ import annotations
 
 import argparse
+import fcntl
 import json
 import os
 import re
@@ -244,7 +245,7 @@ def table(cells: list[Cell], results: dict[str, Row]) -> str:
     rows: dict[tuple[str, str, str, str], list[Cell]] = {}
     for cell in cells:
         row = results.get(key(cell), {"verdict": "not run", "release": "none"})
-        release = row.get("release", "before 1.2.0")
+        release = row["release"]
         rows.setdefault((cell.group, cell.what, row["verdict"], release), []).append(cell)
     for (group, what, verdict, release), alike in rows.items():
         versions = ", ".join(cell.version for cell in alike)
@@ -258,6 +259,15 @@ def load_results() -> dict[str, Row]:
 
 def key(cell: Cell) -> str:
     return f"{cell.group} {cell.version} {cell.what}"
+
+
+def record(cell: Cell, row: Row, cells: list[Cell]) -> None:
+    """Add the result of a cell to the file and the page, which other runs may be writing too."""
+    with (MATRIX / "results.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        results = {**load_results(), key(cell): row}
+        RESULTS.write_text(json.dumps(results, indent=1, sort_keys=True) + "\n")
+        TABLE.write_text(table(cells, results))
 
 
 def main() -> int:
@@ -298,10 +308,7 @@ def main() -> int:
     for cell in wanted:
         row = run_cell(cell)
         failed += row["verdict"] != "ok"
-        # Another run may have added to it meanwhile.
-        results = {**load_results(), key(cell): row}
-        RESULTS.write_text(json.dumps(results, indent=1, sort_keys=True) + "\n")
-        TABLE.write_text(table(cells, results))
+        record(cell, row, cells)
     print(f"{len(wanted) - failed} cells passed, {failed} failed")
     return 1 if failed else 0
 

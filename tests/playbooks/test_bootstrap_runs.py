@@ -37,8 +37,12 @@ def test_workers_become_managers_only_to_reach_the_requested_number(site: Site, 
 
 
 @pytest.mark.slow
-def test_no_worker_replaces_a_manager_that_the_run_leaves_out(site: Site) -> None:
-    site.world.add_swarm(RED, ["m1", "m2", "m3"])
+@pytest.mark.parametrize("joined", [3, 1])
+def test_no_worker_replaces_a_manager_that_the_run_leaves_out(site: Site, joined: int) -> None:
+    managers = ["m1", "m2", "m3"]
+    site.world.add_swarm(RED, managers[:joined])
+    for name in managers[joined:]:
+        site.world.add_host(name)
     for name in ("w1", "w2"):
         site.world.add_host(name, group="swarm_workers")
     run = site.play("bootstrap", "--limit=m1,w1,w2", bootstrap_manager_count=3)
@@ -46,3 +50,12 @@ def test_no_worker_replaces_a_manager_that_the_run_leaves_out(site: Site) -> Non
     run = site.play("bootstrap", bootstrap_manager_count=3)
     assert run.status == 0, run.output
     assert [site.world.role(name) for name in ("w1", "w2")] == ["worker"] * 2
+    assert [site.world.role(name) for name in managers] == ["manager"] * 3
+
+
+@pytest.mark.slow
+def test_a_limited_run_with_all_managers_promotes_a_worker(site: Site) -> None:
+    site.world.add_swarm(RED, ["m1", "m2"], ["w1", "w2"])
+    run = site.play("bootstrap", "--limit=!w1", bootstrap_manager_count=3)
+    assert run.status == 0, run.output
+    assert [site.world.role(name) for name in ("w1", "w2")] == ["worker", "manager"]

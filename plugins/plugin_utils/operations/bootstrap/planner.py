@@ -216,15 +216,21 @@ def _problems(play: Play, hosts: t.Sequence[str]) -> t.Iterator[str]:
         )
 
 
+def _managers_left_out(play: Play) -> list[str]:
+    """Return the hosts of the managers' group that are not in the run."""
+    return [host for host in play.groups.get(play.shared.swarm_managers_group, ()) if host not in play.hosts]
+
+
 def _count_problems(play: Play, existing: str, chosen: t.Iterable[str]) -> t.Iterator[str]:
     """Yield a reason if workers were chosen to reach a number of managers that was counted without some of them."""
     listed = play.members("swarm_managers_group")
     in_run = {info.node_id for info in play.infos.values()}
-    absent = sorted(node.hostname for node in quorum.managers_of(play.infos[existing].nodes) if node.id not in in_run)
+    members = [node.hostname for node in quorum.managers_of(play.infos[existing].nodes) if node.id not in in_run]
+    absent = _managers_left_out(play) or sorted(members)
     if absent and any(host not in listed and play.infos[host].state != "manager" for host in chosen):
         yield (
             f"the run leaves out the managers {abridged(absent)}, and would promote workers to reach "
-            "bootstrap_manager_count; include all managers, and remove lost ones with remove_node"
+            "bootstrap_manager_count; include all managers; remove lost ones with remove_node, and from the inventory"
         )
 
 
@@ -233,8 +239,7 @@ def _limit_problems(play: Play) -> t.Iterator[str]:
 
     A manager outside the run may already have a swarm, so none may be created without it.
     """
-    missing = [host for host in play.groups.get(play.shared.swarm_managers_group, ()) if host not in play.hosts]
-    if missing:
+    if missing := _managers_left_out(play):
         yield say.text(
             t"no host of this run is in a swarm, but the run leaves out {', '.join(missing)}, "
             t"which may be in one. Run without --limit. To create a separate swarm, "

@@ -115,9 +115,10 @@ def test_deleted_data_is_restored(apps):
         apps.paste(finding["remedy"])
         assert apps.identity(name) == before[name]
     apps.site.back_up()
-    apps.host.run("rm -r /srv/again; mkdir /srv/again; echo by-hand > /srv/again/id")
+    by_hand = before["again"][::-1]  # a much smaller file would count as lost content
+    apps.host.run(f"rm -r /srv/again; mkdir /srv/again; echo {by_hand} > /srv/again/id")
     apps.host.run(apps.found("mount_deleted", with_points=False)["again"]["remedy"].rpartition(": ")[2])
-    assert apps.identity("again") == "by-hand" and not apps.found("mount_deleted", "data_lost")
+    assert apps.identity("again") == by_hand and not apps.found("mount_deleted", "data_lost")
 
 
 def test_a_directory_that_was_created_anew_is_seen_after_the_task_has_restarted(apps):

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from conftest import LabFactory
 from helpers.backup import untouched
+from helpers.encryption import decrypt
 from helpers.realistic import RealisticSwarm, realistic_swarm
 from helpers.realistic_facts import running_containers
 from helpers.runner import RunModule, RunPlaybook
@@ -64,4 +65,4 @@ def test_report(swarm: RealisticSwarm, playbook: RunPlaybook, tmp_path: Path) ->
 def test_copy_archive(swarm: RealisticSwarm, playbook: RunPlaybook, archive: str, tmp_path: Path) -> None:
     playbook(swarm.lab, "copy_archive", {"copy_archive_host": "m2", "swarm_copies": str(tmp_path)})
     original = swarm.lab.host("m2").disk / archive.lstrip("/")
-    assert (tmp_path / original.name).read_bytes() == original.read_bytes()
+    assert decrypt(tmp_path / f"{original.name}.age", tmp_path).read_bytes() == original.read_bytes()
